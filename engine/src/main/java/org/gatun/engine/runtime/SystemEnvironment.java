@@ -133,7 +133,7 @@ final class SystemEnvironment implements EngineEnvironment {
         return new RingOptions(
                 arena,
                 limit -> ThreadLocalRandom.current().nextInt(limit + 1),
-                0,
+                _ -> 0,
                 transport,
                 capabilities,
                 exitNotifier == null ? null : exitNotifier.notice(),

@@ -32,7 +32,7 @@ public abstract class StubRingHost implements TotemTransport, RingIdStore {
         return new RingOptions(
                 arena,
                 random,
-                0,
+                _ -> 0,
                 new TransportControl() {},
                 EnumSet.allOf(ProtocolExtension.class),
                 null,

@@ -167,7 +167,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
         return new RingOptions(
                 arena,
                 host.random::nextInt,
-                host.cluster.plan().firstSeq,
+                host.cluster.plan()::firstSeqOf,
                 transport.control(),
                 capabilities,
                 exitNotice,

@@ -71,7 +71,7 @@ public final class SimHost implements SimWorld.Host {
         kind = plan.engines.get(id - 1);
         random = plan.random(4, id);
         clock = new SimClock(
-                plan.isKnet() ? random.nextLong(1L << 50) : random.nextLong(),
+                plan.uptimeNs.orElse(plan.isKnet() ? random.nextLong(1L << 50) : random.nextLong()),
                 random.nextInt(-plan.driftPpm, plan.driftPpm + 1));
         clients = new SimClients(this, plan);
         serve(clients, clients::onEngineStopped);

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import org.gatun.engine.config.model.SessionSettings;
 
@@ -67,8 +68,12 @@ public final class ClusterPlan implements Cloneable {
     public boolean tokenGrows = true;
     /** The number of token visits after which a node that receives no messages gives up. */
     public int failRecv = FAIL_RECV;
-    /** The sequence number before the first message of each ring. */
+    /** Where the message and token sequence numbers of each ring begin. */
     public int firstSeq;
+    /** Whether half of the rings begin at 0 instead, as does the successor of a real ring that has lived for long. */
+    public boolean restartsSeq;
+    /** The first reading of every host's monotonic clock, in nanoseconds. If empty, each has a random one. */
+    public OptionalLong uptimeNs = OptionalLong.empty();
     /**
      * What the clients of two groups send on request. If {@code null}, one client sends single messages at random
      * intervals, and measures how long their delivery takes.
@@ -110,6 +115,11 @@ public final class ClusterPlan implements Cloneable {
 
     public int nodes() {
         return engines.size();
+    }
+
+    /** Returns where the sequence numbers begin in the ring with this ring sequence number. */
+    public int firstSeqOf(final long ringSeq) {
+        return restartsSeq && random(14, (int) ringSeq).nextBoolean() ? 0 : firstSeq;
     }
 
     public boolean isKnet() {

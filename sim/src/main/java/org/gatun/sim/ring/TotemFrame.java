@@ -195,11 +195,11 @@ public record TotemFrame(MemorySegment bytes) {
         };
     }
 
-    /** Returns a short label for a diagram. Messages are numbered relative to {@code firstSeq}. */
+    /** Returns a short label for a diagram. Messages and tokens are numbered relative to {@code firstSeq}. */
     public String label(final int firstSeq) {
         final boolean complete = bytes.byteSize() >= PAYLOAD;
         return switch (type()) {
-            case TOKEN -> complete ? "token " + Integer.toUnsignedString(tokenSeq()) : "token";
+            case TOKEN -> complete ? "token " + (tokenSeq() - firstSeq) : "token";
             case MCAST ->
                 !complete ? "?" : (!isOrdinaryMcast() ? "old #" : isSkip() ? "skip #" : "#") + (seq() - firstSeq);
             case MERGE_DETECT -> "merge detect";

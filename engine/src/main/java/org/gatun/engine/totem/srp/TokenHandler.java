@@ -108,7 +108,7 @@ final class TokenHandler implements OrfTokenSource {
 
     @Override
     public void beginRing() {
-        myTokenSeq = -1;
+        myTokenSeq = ring.firstSeq() - 1;
         seqUnchanged = 0;
         aruCount = 0;
         holdExpected = false;
@@ -122,9 +122,9 @@ final class TokenHandler implements OrfTokenSource {
 
     @Override
     public void originate(final long nowNs) {
-        token.seq = ring.firstSeq;
-        token.tokenSeq = 0;
-        token.aru = ring.firstSeq - 1;
+        token.seq = ring.firstSeq();
+        token.tokenSeq = ring.firstSeq();
+        token.aru = ring.firstSeq() - 1;
         token.aruAddr = ring.myId;
         token.ringRep = ring.rep();
         token.ringSeq = ring.seq();
@@ -273,7 +273,7 @@ final class TokenHandler implements OrfTokenSource {
         if (installs) {
             // Install only after the token has been passed on, so that delivery to the application does not delay it.
             membership.install(nowNs);
-            lastAru = ring.firstSeq;
+            lastAru = ring.firstSeq();
         }
         if (reservations.isParked()) {
             holdExpected = hold || !ring.isRep();

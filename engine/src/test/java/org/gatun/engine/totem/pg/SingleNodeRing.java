@@ -71,7 +71,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
                 layer,
                 new RingCounters(() -> 0),
                 new RingEventListener() {},
-                new RingOptions(arena, bound -> 0, 0, this, EXTENSIONS, null, () -> {}, () -> {}));
+                new RingOptions(arena, bound -> 0, _ -> 0, this, EXTENSIONS, null, () -> {}, () -> {}));
         layer.bind(ring);
     }
 

@@ -25,6 +25,7 @@ import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.libknet.KnetNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,22 @@ class KnetProtocolTest {
         assertEquals(1, two.frames.size());
         assertArrayEquals(frame, two.frames.getFirst());
         return trafficHash;
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDeliverEachMessageOnceWhileSequenceNumbersWrap(final boolean encrypted) {
+        final String totem = encrypted ? KnetNode.ENCRYPTED : "";
+        final Node one = new Node(1, totem);
+        final Node two = new Node(2, totem);
+        cluster.run(10);
+        for (int i = 0; i < 70_000; i++) {
+            final byte[] frame = one.multicast(i % 64 == 0 ? 3000 : 100, i);
+            cluster.deliver();
+            assertEquals(1, two.frames.size(), "message " + i);
+            assertArrayEquals(frame, two.frames.removeFirst());
+        }
     }
 
     @Test

@@ -188,7 +188,7 @@ final class LinkStateProber {
                             | (ring.members().contains(nodeId) ? member : 0));
         }
         return new LinkStateAdvertisement(
-                ring.myId, incarnation, sent == null ? 0 : sent.sequence() + 1, installedSeq, links);
+                ring.myId, incarnation, sent == null ? ring.firstSeq() : sent.sequence() + 1, installedSeq, links);
     }
 
     /**

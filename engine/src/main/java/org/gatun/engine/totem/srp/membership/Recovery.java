@@ -88,7 +88,7 @@ public final class Recovery {
         if (!allReceived) {
             ring.trace.recoveryOriginates(sender.originate(low, oldRing.highSeq(), transMembers.size()));
         }
-        installSeq = ring.firstSeq;
+        installSeq = ring.firstSeq();
         retransFlgCount = 0;
         rotationCounter = 0;
         setRetransFlg = false;

@@ -191,7 +191,8 @@ public final class McastSender {
         congestion.beginVisit(
                 ring.parameters().maxMessages(),
                 ring.network.receiveBufferBytes(),
-                Integer.divideUnsigned(token.tokenSeq, ring.newMembers().size()),
+                Integer.divideUnsigned(
+                        token.tokenSeq - ring.firstSeq(), ring.newMembers().size()),
                 token.backlog != pbl,
                 mayHaveBeenHeld,
                 nowNs);
@@ -573,10 +574,10 @@ public final class McastSender {
 
     /** Resets the flow control state for the tokens of a new ring. */
     public void beginRecovery(final long nowNs) {
-        congestion.beginRing(ring.hasCTiming(), ring.parameters().tokenRetransmit(), ring.firstSeq - 1, nowNs);
+        congestion.beginRing(ring.hasCTiming(), ring.parameters().tokenRetransmit(), ring.firstSeq() - 1, nowNs);
         segmenter.beginRing();
         yielding = false;
-        seqAtLastVisit = ring.firstSeq - 1;
+        seqAtLastVisit = ring.firstSeq() - 1;
         trc = 0;
         pbl = 0;
         cbl = 0;

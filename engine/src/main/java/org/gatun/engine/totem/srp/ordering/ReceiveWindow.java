@@ -57,9 +57,9 @@ public final class ReceiveWindow {
         this.frames = ring.frames;
         this.oldRing = ring.oldRing;
         this.recoveryFrames = new RecoveryFrames(ring);
-        this.regular = new SortQueue(ring.firstSeq);
-        this.recovery = new SortQueue(ring.firstSeq);
-        this.highDelivered = ring.firstSeq;
+        this.regular = new SortQueue(ring.firstSeq());
+        this.recovery = new SortQueue(ring.firstSeq());
+        this.highDelivered = ring.firstSeq();
         resetSequenceNumbers();
     }
 
@@ -303,10 +303,10 @@ public final class ReceiveWindow {
     // ---- membership changes
 
     private void resetSequenceNumbers() {
-        myAru = ring.firstSeq;
-        highSeqReceived = ring.firstSeq;
-        safeEnd = ring.firstSeq;
-        lastReleased = ring.firstSeq;
+        myAru = ring.firstSeq();
+        highSeqReceived = ring.firstSeq();
+        safeEnd = ring.firstSeq();
+        lastReleased = ring.firstSeq();
     }
 
     /** Saves the old ring's state when this node commits to a new ring. */
@@ -325,7 +325,7 @@ public final class ReceiveWindow {
     public void beginRecovery() {
         check(oldRing.isSaved(), "the old ring's state is saved before recovery");
         resetSequenceNumbers();
-        recovery.reset(ring.firstSeq);
+        recovery.reset(ring.firstSeq());
         recoveryFrames.begin(recovery, regular);
     }
 
@@ -370,14 +370,14 @@ public final class ReceiveWindow {
         final SortQueue old = regular;
         regular = recovery;
         recovery = old;
-        recovery.reset(ring.firstSeq);
+        recovery.reset(ring.firstSeq());
         int delivered = highSeqReceived;
-        while (delivered != ring.firstSeq && !regular.contains(delivered)) {
+        while (delivered != ring.firstSeq() && !regular.contains(delivered)) {
             delivered--;
         }
         highDelivered = delivered;
         lastReleased = delivered;
-        if (delivered != ring.firstSeq) {
+        if (delivered != ring.firstSeq()) {
             regular.release(delivered);
         }
     }

@@ -173,7 +173,7 @@ final class RecoveryFrames {
 
     /** Moves the recovered old-ring messages, up to the given aru, into the old ring's queue. */
     void unpack(final int aru) {
-        for (int seq = ring.firstSeq + 1; seq - 1 != aru && recovery.inRange(seq); seq++) {
+        for (int seq = ring.firstSeq() + 1; seq - 1 != aru && recovery.inRange(seq); seq++) {
             final PooledFrame frame = recovery.get(seq);
             if (frame != null && !isHeader[seq & MASK] && unwrapOld(frame)) {
                 unpack(seq, frame);

@@ -41,7 +41,6 @@ public final class RingContext {
     public final LastToken lastToken;
     public final OldRingState oldRing = new OldRingState();
     public final int myId;
-    public final int firstSeq;
     /** The wire mask of the capabilities that this node offers. */
     public final int ownCapabilities;
 
@@ -73,7 +72,6 @@ public final class RingContext {
         this.trace = trace;
         this.options = options;
         this.myId = parameters.nodeId();
-        this.firstSeq = options.firstSeq();
         this.ownCapabilities = ProtocolExtension.mask(options.capabilities());
         this.capabilities = ownCapabilities;
         this.frames = new FramePool(options.arena());
@@ -105,6 +103,11 @@ public final class RingContext {
     /** Returns the sequence number of the current ring, or of the ring being formed. */
     public long seq() {
         return ringSeq;
+    }
+
+    /** Returns the sequence number before the first message of the ring {@link #id}, and that of its first token. */
+    public int firstSeq() {
+        return options.firstSeq().applyAsInt(ringSeq);
     }
 
     /** Returns the members of the last installed ring. The caller must not modify the set. */

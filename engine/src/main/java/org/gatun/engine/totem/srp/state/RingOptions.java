@@ -3,6 +3,7 @@ package org.gatun.engine.totem.srp.state;
 import java.lang.foreign.Arena;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
+import java.util.function.LongToIntFunction;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.TransportControl;
@@ -13,8 +14,8 @@ import org.gatun.engine.totem.TransportControl;
  * @param arena owns the ring's native memory and must be closed only after the ring's last use
  * @param random returns a number from 0 to its argument. Used for the delay before joins, the incarnation number, and
  *     ring sequence numbers that cannot be persisted.
- * @param firstSeq the sequence number before each ring's first message. Must be 0 for compatibility with corosync.
- *     Tests use other values, the same on all nodes, to start near the wrap-around.
+ * @param firstSeq returns where message, token and probe sequence numbers begin, given the ring sequence number.
+ *     Must be 0 for compatibility with corosync. Tests use other values, the same on all nodes, to start near a wrap-around.
  * @param network the management side of the transport
  * @param capabilities the extensions that this node offers. With none, its frames are those of C corosync.
  * @param exitNotice the notice that will be sent when this engine has exited, or {@code null} if none will be
@@ -25,7 +26,7 @@ import org.gatun.engine.totem.TransportControl;
 public record RingOptions(
         Arena arena,
         IntUnaryOperator random,
-        int firstSeq,
+        LongToIntFunction firstSeq,
         TransportControl network,
         Set<ProtocolExtension> capabilities,
         ExitNotice exitNotice,

@@ -161,6 +161,17 @@ final class CodecTest {
         assertArrayEquals(new int[] {1, 3}, join.proc.toArray());
     }
 
+    /** A count of 0 would mean that the ring does not count delays. */
+    @Test
+    void shouldWrapCountOfDelaysToOne() {
+        final OrfToken token = new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX]));
+        token.delays = Integer.MAX_VALUE;
+        final Frame frame = new Frame().wrap(token.encoded.segment(), 0, token.encode(1));
+        OrfToken.countDelay(frame);
+        assertTrue(token.decode(frame));
+        assertEquals(1, token.delays);
+    }
+
     @Test
     void shouldRejectTruncatedFrames() {
         for (final byte[] frame : CapturedFrames.all()) {
