@@ -44,7 +44,7 @@
  * A probe has a message due at every multiple of the interval, so the probes of a ring send together and the token is
  * held in between. Its times are milliseconds of CLOCK_MONOTONIC, which all test hosts share. It also reports:
  *   view TIME RING QUORATE NODE,...   a quorum notification
- *   delivered TIME DUE                an own message was delivered
+ *   delivered TIME DUE US             an own message was delivered, this many microseconds after it was due
  *   late TIME MS                      the probe woke up this much too late
  */
 #define _GNU_SOURCE
@@ -265,8 +265,10 @@ static void deliver(cpg_handle_t h, const struct cpg_name *g, uint32_t node, uin
 	if (n >= INDEXED_MIN) memcpy(&id[2], (char *)message + 1, sizeof id[2]);
 	if (mode == SECTIONS) add_to_section(node, pid, message, n);
 	else if (mode == TRACE) trace("got %u %u %u %" PRIx64, node, pid, id[2], hash_bytes(HASH_START, message, n));
-	else if (is_me(node, pid))
-		report("delivered %" PRId64 " %" PRId64, now_us() / 1000, (load.first_us + id[2] * load.interval_us) / 1000);
+	else if (is_me(node, pid)) {
+		const int64_t at_us = now_us(), due_us = load.first_us + id[2] * load.interval_us;
+		report("delivered %" PRId64 " %" PRId64 " %" PRId64, at_us / 1000, due_us / 1000, at_us - due_us);
+	}
 	tail++;
 	tail_hash = hash_bytes(tail_hash, id, sizeof id);
 	own += is_me(node, pid);

@@ -98,12 +98,21 @@ record ChaosPlan(
 
     /** Returns the schedule. Faults overlap, but no two of one kind at one node, and no two of one engine's process. */
     List<ScheduledFault> faults() {
-        final Random random = new Random(seed);
+        return faults(new Random(seed), KINDS, 1_200);
+    }
+
+    /**
+     * Returns a schedule like {@link #faults()}.
+     *
+     * @param kinds the faults to choose from, besides those that change the membership
+     * @param spreadMs the range of the random time between the starts of two faults
+     */
+    List<ScheduledFault> faults(final Random random, final List<HostFault> kinds, final int spreadMs) {
         final List<ScheduledFault> faults = new ArrayList<>();
         int startMs = 0;
         while (faults.size() < steps) {
-            startMs += 100 + random.nextInt(1_200);
-            final ScheduledFault next = fault(random, startMs);
+            startMs += 100 + random.nextInt(spreadMs);
+            final ScheduledFault next = fault(random, kinds, startMs);
             if (faults.stream().noneMatch(earlier -> conflicts(earlier, next))) {
                 faults.add(next);
             }
@@ -118,9 +127,9 @@ record ChaosPlan(
                         || ENGINE_FAULTS.contains(earlier.kind()) && ENGINE_FAULTS.contains(next.kind()));
     }
 
-    private ScheduledFault fault(final Random random, final int startMs) {
+    private ScheduledFault fault(final Random random, final List<HostFault> all, final int startMs) {
         // Half of the faults are those that change the membership.
-        final List<HostFault> kinds = random.nextBoolean() ? KINDS : MEMBERSHIP_FAULTS;
+        final List<HostFault> kinds = random.nextBoolean() ? all : MEMBERSHIP_FAULTS;
         final HostFault kind = kinds.get(random.nextInt(kinds.size()));
         final List<Integer> ids = new ArrayList<>(mix.nodeIds());
         Collections.shuffle(ids, random);

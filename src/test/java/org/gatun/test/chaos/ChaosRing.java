@@ -20,6 +20,7 @@ import org.gatun.sim.evs.KnownBugExemptions;
 import org.gatun.sim.evs.ObservedTrace;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
+import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.CpgObserverProcess;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.EngineUnderTest;
@@ -36,7 +37,6 @@ import org.gatun.test.hosts.SwitchPort;
  * /dev/shm and a small file system for the engine's state. Faults of processes and hosts begin and end one at a time.
  */
 final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
-    private static final String GROUP = "chaos";
     private static final int SHARED_MEMORY_KIB = 96 * 1024;
     private static final int STATE_KIB = 64;
     private static final String SMALL_HEAP = "-Xms20m -Xmx20m -Xmn12m";
@@ -47,7 +47,6 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
     private static final String NO_RING_ID = "Couldn't store new ring id";
 
     private final ChaosPlan plan;
-    private final Path recordings;
     private final ChaosSummary summary;
     private final Cluster cluster;
     private final List<SmallDisk> memories = new ArrayList<>();
@@ -62,15 +61,22 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
     /** Nodes whose state directory has been full during their engine's current incarnation. */
     private final Set<Integer> stateDiskFull = new HashSet<>();
 
-    private ChaosRing(final ChaosPlan plan, final Path recordings, final boolean debug, final ChaosSummary summary) {
+    /** The directory of the current observers' recordings. Its name is also that of their group. */
+    private Path recordings;
+
+    /** Starts the engines, each with a /dev/shm of the given size, and waits for their ring. */
+    ChaosRing(
+            final ChaosPlan plan,
+            final ClusterSettings settings,
+            final int sharedMemoryKib,
+            final ChaosSummary summary) {
         this.plan = plan;
-        this.recordings = recordings;
         this.summary = summary;
-        cluster = new Cluster(plan.mix(), plan.settings(debug), plan.seed());
+        cluster = new Cluster(plan.mix(), settings, plan.seed());
         try {
             for (final EngineUnderTest engine : cluster.engines()) {
                 final Path directory = engine.configuration().getParent();
-                memories.add(new SmallDisk(directory.resolve("shm"), SHARED_MEMORY_KIB));
+                memories.add(new SmallDisk(directory.resolve("shm"), sharedMemoryKib));
                 states.add(new SmallDisk(directory.resolve("state"), STATE_KIB));
                 engine.setSharedMemory(memories.getLast().directory());
                 if (engine.kind() == EngineKind.COROSYNC) {
@@ -80,9 +86,6 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
                 engine.setJvmOptions(plan.smallHeaps().contains(engine.nodeId()) ? SMALL_HEAP : "");
             }
             cluster.start();
-            plan.mix().nodeIds().forEach(this::observe);
-            // A second client on one node shows the order among the clients of an engine.
-            observe(1);
         } catch (final RuntimeException | Error e) {
             close();
             throw e;
@@ -102,17 +105,12 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
         final List<ScheduledFault> faults = plan.faults();
         summary.recordStart(faults);
         try {
-            final KnownBugExemptions exemptions;
-            try (ChaosRing ring = new ChaosRing(plan, recordings, debug, summary)) {
+            try (ChaosRing ring = new ChaosRing(plan, plan.settings(debug), SHARED_MEMORY_KIB, summary)) {
+                ring.startRecording(recordings);
                 new FaultRunner(ring.cluster.network(), SwitchPort.UNLIMITED, ring).run(faults, RingProbe.nowMs());
                 ring.settle();
-                exemptions = ring.exemptions();
+                ring.checkRecording();
             }
-            summary.recordKnownBugs(exemptions);
-            final CheckReport report = EvsChecker.check(ObservedTrace.read(recordings, GROUP, exemptions));
-            report.requireHeld();
-            summary.held(report);
-            CommandRunner.run("rm", "-r", recordings.toString()).orThrow();
         } catch (final AssertionError | IOException | RuntimeException e) {
             summary.failed(plan);
             throw new AssertionError(
@@ -120,6 +118,35 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
                             + faults.stream().map(ScheduledFault::toString).collect(Collectors.joining("\n")),
                     e);
         }
+    }
+
+    Cluster cluster() {
+        return cluster;
+    }
+
+    /** Starts observers in a new group, which is named after the directory. */
+    synchronized void startRecording(final Path directory) {
+        recordings = directory;
+        plan.mix().nodeIds().forEach(this::observe);
+        // A second client on one node shows the order among the clients of an engine.
+        observe(1);
+    }
+
+    /** Stops the observers after {@link #settle}, and checks their recordings. Deletes them unless they fail the check. */
+    synchronized void checkRecording() throws IOException {
+        observers.forEach(CpgObserverProcess::close);
+        observers.clear();
+        observerIncarnations.clear();
+        final KnownBugExemptions exemptions = exemptions();
+        summary.recordKnownBugs(exemptions);
+        final CheckReport report = EvsChecker.check(ObservedTrace.read(recordings, group(), exemptions));
+        report.requireHeld();
+        summary.held(report);
+        CommandRunner.run("rm", "-r", recordings.toString()).orThrow();
+    }
+
+    private String group() {
+        return recordings.getFileName().toString();
     }
 
     @Override
@@ -197,7 +224,7 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
     /** Starts another observer on a node. It starts sending as soon as it has joined. */
     private void observe(final int node) {
         final CpgObserverProcess observer =
-                new CpgObserverProcess(cluster.engine(node), recordings, GROUP, cluster::diagnosis);
+                new CpgObserverProcess(cluster.engine(node), recordings, group(), cluster::diagnosis);
         observer.offer("load " + plan.rate() + " 12 " + plan.largest());
         observers.add(observer);
         observerIncarnations.put(observer, incarnation(node));
@@ -292,7 +319,7 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
      * Restarts the engines that have exited, and waits for a complete ring in which all messages reach all
      * observers.
      */
-    private synchronized void settle() {
+    synchronized void settle() {
         Await.until(
                 "one ring of all nodes",
                 Cluster.FORMATION,

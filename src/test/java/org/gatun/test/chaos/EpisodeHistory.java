@@ -1,7 +1,9 @@
 package org.gatun.test.chaos;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the probes of one ring recorded during one episode. Times are milliseconds from its start. Immutable.
@@ -26,6 +28,33 @@ public record EpisodeHistory(List<View> views, List<Delivery> deliveries, long e
 
     /** A message that a node's probe had to send at {@code dueMs} and received at {@code atMs}. */
     public record Delivery(int node, long dueMs, long atMs) {}
+
+    /** The time for which a node's engine was suspended. */
+    record Pause(int node, long fromMs, long toMs) {}
+
+    /**
+     * Returns a history in which a node is down while it is paused, and resumes with the view that it had.
+     *
+     * @param nodes the members of the view before the episode
+     */
+    EpisodeHistory excusing(final Pause pause, final List<Integer> nodes) {
+        final View last = viewsOf(pause.node()).stream()
+                .filter(view -> view.atMs() < pause.toMs())
+                .reduce(new View(pause.node(), 0, 0, true, nodes), (_, later) -> later);
+        final Stream<View> marks = Stream.of(
+                View.down(pause.node(), pause.fromMs()),
+                new View(pause.node(), pause.toMs(), last.ring(), last.quorate(), last.members()));
+        final Stream<View> others = views.stream()
+                .filter(view ->
+                        view.node() != pause.node() || view.atMs() < pause.fromMs() || view.atMs() >= pause.toMs());
+        return new EpisodeHistory(
+                Stream.concat(marks, others)
+                        .sorted(Comparator.comparingLong(View::atMs))
+                        .toList(),
+                deliveries,
+                endMs,
+                recovered);
+    }
 
     List<View> viewsOf(final int node) {
         return views.stream().filter(view -> view.node() == node).toList();

@@ -22,13 +22,7 @@ enum EpisodeMetric {
     QUORUM_OVERLAP {
         @Override
         long measure(final ComparePlan plan, final List<ScheduledFault> faults, final EpisodeHistory history) {
-            long longest = 0;
-            for (final int survivor : plan.mixed().nodeIds()) {
-                for (final int excluded : plan.mixed().nodeIds()) {
-                    longest = Math.max(longest, overlapMs(history, survivor, excluded));
-                }
-            }
-            return longest;
+            return quorumOverlapMs(history, plan.mixed().nodeIds());
         }
 
         @Override
@@ -134,6 +128,17 @@ enum EpisodeMetric {
     final boolean isWorse(
             final ComparePlan plan, final List<ScheduledFault> faults, final long value, final long reference) {
         return value > reference + tolerance(plan, faults, reference);
+    }
+
+    /** Measures {@link #QUORUM_OVERLAP}. */
+    static long quorumOverlapMs(final EpisodeHistory history, final List<Integer> nodes) {
+        long longest = 0;
+        for (final int survivor : nodes) {
+            for (final int excluded : nodes) {
+                longest = Math.max(longest, overlapMs(history, survivor, excluded));
+            }
+        }
+        return longest;
     }
 
     private static long overlapMs(final EpisodeHistory history, final int survivor, final int excluded) {

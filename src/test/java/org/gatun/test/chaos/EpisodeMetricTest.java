@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.test.chaos.ComparePlan.Episode;
 import org.gatun.test.chaos.EpisodeHistory.Delivery;
+import org.gatun.test.chaos.EpisodeHistory.Pause;
 import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.chaos.ScheduledFault.Direction;
 import org.gatun.test.chaos.ScheduledFault.Links;
@@ -53,6 +54,14 @@ final class EpisodeMetricTest {
 
     private static long overlap(final View... views) {
         return EpisodeMetric.QUORUM_OVERLAP.measure(PLAN, NODE_3_CUT, history(views));
+    }
+
+    @Test
+    void shouldCountOverlapOfExcusedPauseOnlyFromItsEnd() {
+        final List<Integer> nodes = List.of(1, 2, 3);
+        final EpisodeHistory history = history(quorate(1, 2200, 2, 1, 2), inquorate(3, 9000, 2, 3));
+        assertEquals(6800, EpisodeMetric.quorumOverlapMs(history, nodes));
+        assertEquals(4000, EpisodeMetric.quorumOverlapMs(history.excusing(new Pause(3, 10, 5000), nodes), nodes));
     }
 
     @Test

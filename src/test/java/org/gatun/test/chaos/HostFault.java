@@ -44,7 +44,13 @@ enum HostFault {
     /** Kills a client of the node, and starts another at the end. */
     CLIENT_CRASH(""),
     /** Makes a client of the node leave its group, and starts another at the end. */
-    CLIENT_LEAVE("");
+    CLIENT_LEAVE(""),
+    /** Kills the node's replica, and starts an empty one at the end. */
+    REPLICA_CRASH(""),
+    /** Changes a setting in the files of all nodes, and requests a reload on this one. */
+    RELOAD(""),
+    /** Replaces the key file of all nodes, and requests a reload on this one. */
+    REKEY("");
 
     private final String unit;
 

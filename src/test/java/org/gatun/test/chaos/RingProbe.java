@@ -22,6 +22,7 @@ public final class RingProbe {
     private final int messageBytes;
     private final List<View> views = new ArrayList<>();
     private final List<Delivery> deliveries = new ArrayList<>();
+    private final List<Long> latenciesUs = new ArrayList<>();
     private Process process;
     private long latenessMs;
 
@@ -92,7 +93,10 @@ public final class RingProbe {
                                 .map(Integer::valueOf)
                                 .sorted()
                                 .toList()));
-            case "delivered" -> deliveries.add(new Delivery(engine.nodeId(), value, atMs));
+            case "delivered" -> {
+                deliveries.add(new Delivery(engine.nodeId(), value, atMs));
+                latenciesUs.add(Long.valueOf(words[3]));
+            }
             case "late" -> latenessMs = Math.max(latenessMs, value);
             default -> throw new IllegalStateException("unknown report: " + String.join(" ", words));
         }
@@ -121,6 +125,13 @@ public final class RingProbe {
                 .filter(delivery -> delivery.dueMs() >= startMs)
                 .map(delivery -> new Delivery(delivery.node(), delivery.dueMs() - startMs, delivery.atMs() - startMs))
                 .toList();
+    }
+
+    /** Returns the latency of each message that was delivered since the last call, in microseconds. */
+    synchronized List<Long> takeLatenciesUs() {
+        final List<Long> taken = List.copyOf(latenciesUs);
+        latenciesUs.clear();
+        return taken;
     }
 
     /** Returns the client's longest scheduling delay since the last call, in milliseconds. */

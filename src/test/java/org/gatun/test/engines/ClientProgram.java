@@ -156,6 +156,10 @@ public abstract class ClientProgram implements AutoCloseable {
         CommandRunner.signal(process, "CONT");
     }
 
+    public final long pid() {
+        return process.pid();
+    }
+
     public final boolean isAlive() {
         return process.isAlive();
     }

@@ -3,12 +3,23 @@ package org.gatun.test.engines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.gatun.test.hosts.CommandRunner;
 
-/** Reads the CPU and memory usage of a process. Stateless. */
+/** Reads the resource usage of a process. Stateless. */
 public final class ProcessUsage {
+    private static final String TRANSIENT = "(C[12] CompilerThre|process reaper ?)\n";
+    private static final Pattern HISTOGRAM_SUM = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
+    /** An element of malloc_info(3). */
+    private static final Pattern MALLOC_TOTAL = Pattern.compile("type=\"(\\w+)\"[^>]* size=\"(\\d+)\"");
+
     private ProcessUsage() {}
 
     /** Returns the total CPU time of all its threads, in milliseconds. */
@@ -52,5 +63,58 @@ public final class ProcessUsage {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the number of open file descriptors. */
+    public static int descriptors(final long pid) {
+        return Path.of("/proc", Long.toString(pid), "fd").toFile().list().length;
+    }
+
+    /** Returns the number of threads, except for the JVM's compiler threads and process reaper, which exit when idle. */
+    public static long threads(final long pid) {
+        return Stream.of(Path.of("/proc", Long.toString(pid), "task").toFile().list())
+                .map(task -> text(pid, "task/" + task + "/comm"))
+                .filter(name -> !name.isEmpty() && !name.matches(TRANSIENT))
+                .count();
+    }
+
+    /** Returns the number of memory mappings of the files of IPC connections. */
+    public static long queueMappings(final long pid) {
+        return text(pid, "maps")
+                .lines()
+                .filter(line -> line.matches(".*/qb-\\d+-\\d+-.*"))
+                .count();
+    }
+
+    /** Returns the content of a file in /proc/PID, or an empty string if its thread has exited. */
+    public static String text(final long pid, final String file) {
+        try {
+            return Files.readString(Path.of("/proc", Long.toString(pid), file));
+        } catch (final NoSuchFileException e) {
+            return "";
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the size of a JVM's live objects after a full GC, in bytes. */
+    public static long liveHeap(final long pid) {
+        final String histogram = jcmd(pid, "GC.class_histogram");
+        final Matcher sum = HISTOGRAM_SUM.matcher(histogram);
+        if (!sum.find()) {
+            throw new AssertionError("no sum: " + histogram);
+        }
+        return Long.parseLong(sum.group(1));
+    }
+
+    /** Returns the bytes that a JVM has allocated with glibc's malloc and not freed. */
+    public static long mallocInUse(final long pid) {
+        // The totals of the process follow those of its arenas.
+        final Map<String, Long> totals = new HashMap<>();
+        MALLOC_TOTAL
+                .matcher(jcmd(pid, "System.native_heap_info"))
+                .results()
+                .forEach(total -> totals.put(total.group(1), Long.valueOf(total.group(2))));
+        return totals.get("current") + totals.get("mmap") - totals.get("fast") - totals.get("rest");
     }
 }

@@ -21,6 +21,7 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.engines.ProcessUsage;
 import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -96,7 +97,7 @@ class CrowdTest {
         final EngineUnderTest engine = cluster.engine(1);
         final boolean isGatun = engine.kind() == EngineKind.GATUN;
         round(cluster, witnesses, 1);
-        long heap = isGatun ? EngineFootprint.liveHeap(engine) : 0;
+        long heap = isGatun ? ProcessUsage.liveHeap(engine.pid()) : 0;
         final EngineFootprint before = EngineFootprint.settled(engine);
         final long resident = EngineFootprint.nativeResidentKib(engine);
         for (int round = 2; round <= (isGatun ? ROUNDS : 1); round++) {
@@ -111,7 +112,7 @@ class CrowdTest {
                     cluster::diagnosis);
         }
         if (isGatun) {
-            heap = EngineFootprint.liveHeap(engine) - heap;
+            heap = ProcessUsage.liveHeap(engine.pid()) - heap;
         }
         final long grown = EngineFootprint.nativeResidentKib(engine) - resident;
         assertTrue(grown < RESIDENT_GROWTH_KIB_MAX, "resident memory has grown by " + grown + " KiB");

@@ -3,17 +3,10 @@ package org.gatun.test.ipc;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.EngineKind;
@@ -25,7 +18,7 @@ import org.gatun.test.engines.ProcessUsage;
  *
  * @param connections the engine's connection count, including the querying tool
  * @param descriptors the number of open file descriptors
- * @param threads the number of threads, except for the JVM's compiler threads and process reaper, which exit when idle
+ * @param threads see {@link ProcessUsage#threads}
  * @param mappings the number of memory-mapped connection files
  * @param directories the number of connection directories in /dev/shm
  */
@@ -34,9 +27,6 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
     /** Three ring buffers, each with a header and with data that is mapped twice. */
     private static final int MAPPINGS_PER_CONNECTION = 9;
 
-    private static final String TRANSIENT = "(C[12] CompilerThre|process reaper ?)\n";
-    private static final Pattern HISTOGRAM_SUM = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
-
     private static final Pattern ADDRESS = Pattern.compile("0x(\\p{XDigit}+)");
     /** The start address and resident size of one entry of {@code /proc/PID/smaps}. */
     private static final Pattern MAPPING = Pattern.compile("(?ms)^(\\p{XDigit}+)-\\p{XDigit}+ .*?^Rss: +(\\d+) kB");
@@ -44,47 +34,12 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
     static EngineFootprint of(final EngineUnderTest engine) {
         // Queried first, so that at most the tool's own connection is left when the rest is measured.
         final long connections = new CorosyncTools(engine).counter("stats.ipcs.global.active");
-        final Path process = Path.of("/proc", Long.toString(engine.pid()));
         return new EngineFootprint(
                 connections,
-                process.resolve("fd").toFile().list().length,
-                threads(process.resolve("task")),
-                lines(process.resolve("maps"))
-                        .filter(line -> line.matches(".*/qb-\\d+-\\d+-.*"))
-                        .count(),
+                ProcessUsage.descriptors(engine.pid()),
+                ProcessUsage.threads(engine.pid()),
+                ProcessUsage.queueMappings(engine.pid()),
                 new File("/dev/shm").list((directory, name) -> name.startsWith("qb-" + engine.pid() + "-")).length);
-    }
-
-    private static long threads(final Path tasks) {
-        return Stream.of(tasks.toFile().list())
-                .map(task -> text(tasks.resolve(task).resolve("comm")))
-                .filter(name -> !name.isEmpty() && !name.matches(TRANSIENT))
-                .count();
-    }
-
-    private static Stream<String> lines(final Path file) {
-        return text(file).lines();
-    }
-
-    /** Returns the content of a /proc file, or an empty string if its thread has exited. */
-    private static String text(final Path file) {
-        try {
-            return Files.readString(file);
-        } catch (final NoSuchFileException e) {
-            return "";
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Returns the size of a Gatun engine's live objects after a full GC, in bytes. */
-    static long liveHeap(final EngineUnderTest engine) {
-        final String histogram = ProcessUsage.jcmd(engine.pid(), "GC.class_histogram");
-        final Matcher sum = HISTOGRAM_SUM.matcher(histogram);
-        if (!sum.find()) {
-            throw new AssertionError("no sum: " + histogram);
-        }
-        return Long.parseLong(sum.group(1));
     }
 
     /** Returns the engine's resident memory in KiB, excluding the Java heap if it has one. */
@@ -97,7 +52,7 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
                 .mapToLong(address -> Long.parseLong(address.group(1), 16))
                 .summaryStatistics();
         assertTrue(heap.getCount() >= 2, "GC.heap_info printed no address range");
-        return MAPPING.matcher(text(Path.of("/proc", Long.toString(engine.pid()), "smaps")))
+        return MAPPING.matcher(ProcessUsage.text(engine.pid(), "smaps"))
                 .results()
                 .filter(mapping -> {
                     final long start = Long.parseUnsignedLong(mapping.group(1), 16);

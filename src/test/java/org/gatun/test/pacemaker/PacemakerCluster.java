@@ -23,7 +23,7 @@ import org.gatun.test.hosts.CommandRunner;
  * Runs pacemaker with Dummy resources on the nodes of a test cluster. Each node's /var/lib/pacemaker is mounted from
  * its engine's directory. Not thread-safe.
  */
-final class PacemakerCluster implements AutoCloseable {
+public final class PacemakerCluster implements AutoCloseable {
     static final Duration CHANGE = Duration.ofSeconds(60);
 
     private static final String STATE = "pacemaker";
@@ -67,7 +67,7 @@ final class PacemakerCluster implements AutoCloseable {
      * @param options the cluster options, as {@code <nvpair>} elements
      * @param resources the resource definitions, for example from {@link #dummy}
      */
-    PacemakerCluster(final Cluster cluster, final String options, final String resources) {
+    public PacemakerCluster(final Cluster cluster, final String options, final String resources) {
         this.cluster = cluster;
         try {
             for (final EngineUnderTest engine : cluster.engines()) {
@@ -80,7 +80,7 @@ final class PacemakerCluster implements AutoCloseable {
     }
 
     /** Returns the XML of a Dummy resource, which creates a state file on the node where it runs. */
-    static String dummy(final String name) {
+    public static String dummy(final String name) {
         return "<primitive id=\"" + name + "\" class=\"ocf\" provider=\"pacemaker\" type=\"Dummy\">"
                 + "<instance_attributes id=\"" + name + "-attributes\"><nvpair id=\"" + name + "-state\" name=\"state\""
                 + " value=\"/var/lib/pacemaker/" + name + SUFFIX + "\"/></instance_attributes></primitive>";
@@ -90,7 +90,7 @@ final class PacemakerCluster implements AutoCloseable {
         return engine.configuration().resolveSibling(STATE);
     }
 
-    void start(final Collection<Integer> nodes) {
+    public void start(final Collection<Integer> nodes) {
         for (final int node : nodes) {
             final EngineUnderTest engine = cluster.engine(node);
             daemons.put(
@@ -111,7 +111,7 @@ final class PacemakerCluster implements AutoCloseable {
     }
 
     /** Simulates a host crash by killing pacemaker on a node and deleting the state of its resources. */
-    void kill(final int node) {
+    public void kill(final int node) {
         final AuxiliaryDaemon daemon = daemons.remove(node);
         if (daemon != null) {
             daemon.close();
@@ -130,7 +130,7 @@ final class PacemakerCluster implements AutoCloseable {
     }
 
     /** Waits until each of the given nodes sees exactly these nodes online, and the cluster has no pending actions. */
-    void awaitOnline(final Set<Integer> expected) {
+    public void awaitOnline(final Set<Integer> expected) {
         Await.until(
                 "pacemaker sees the nodes " + expected,
                 CHANGE,
@@ -154,7 +154,7 @@ final class PacemakerCluster implements AutoCloseable {
      * Returns where and since when each resource runs. This is read from the state files that the agent creates on
      * start and removes on stop.
      */
-    Map<String, Run> resources() {
+    public Map<String, Run> resources() {
         final Map<String, Run> runs = new TreeMap<>();
         for (final EngineUnderTest engine : cluster.engines()) {
             try (var files = Files.newDirectoryStream(directory(engine), '*' + SUFFIX)) {
@@ -175,7 +175,7 @@ final class PacemakerCluster implements AutoCloseable {
     }
 
     /** One activation of a resource on a node, from start to stop. */
-    record Run(int node, String start) {}
+    public record Run(int node, String start) {}
 
     @Override
     public void close() {

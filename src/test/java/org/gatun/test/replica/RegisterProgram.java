@@ -40,7 +40,7 @@ final class RegisterProgram {
     private static final int PROGRESS_CALLS = 40;
     private static final Duration CALL_TIMEOUT = Duration.ofMillis(700);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(40);
-    private static final long MAX_THINK_NS = Duration.ofMillis(10).toNanos();
+    private static final long MAX_THINK_MS = 10;
 
     private static final class Register implements StateMachine {
         private long version;
@@ -114,7 +114,7 @@ final class RegisterProgram {
             case "changeVoters" ->
                 replica.changeVoters(
                         Stream.of(words).skip(2).map(Integer::valueOf).collect(Collectors.toSet()), COMMAND_TIMEOUT);
-            case "start" -> start();
+            case "start" -> start(Duration.ofMillis(words.length > 2 ? Long.parseLong(words[2]) : MAX_THINK_MS));
             case "stop" -> stop();
             case "awaitProgress" -> {
                 completed.drainPermits();
@@ -138,13 +138,13 @@ final class RegisterProgram {
         return "ok";
     }
 
-    private void start() {
+    private void start(final Duration maxThink) {
         isRunning = true;
         while (threads.size() < THREADS) {
             threads.add(Thread.ofPlatform().daemon().start(() -> {
                 while (isRunning) {
                     call(ThreadLocalRandom.current().nextBoolean());
-                    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(MAX_THINK_NS));
+                    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(maxThink.toNanos()));
                 }
             }));
         }
