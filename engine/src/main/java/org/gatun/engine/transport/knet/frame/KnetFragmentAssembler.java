@@ -6,7 +6,7 @@ import org.gatun.natives.memory.SegmentView;
 
 /**
  * Reassembles one peer's fragmented messages. Fragments may arrive in any order, and all but the last have the same
- * length. At most {@value #MAX_INCOMPLETE_MESSAGES} messages can be incomplete; beyond that the oldest is dropped and
+ * length. An incomplete message may be dropped once {@value #MAX_INCOMPLETE_MESSAGES} later ones have begun, and is then
  * left to Totem's retransmission. Not thread-safe.
  */
 public final class KnetFragmentAssembler {
@@ -78,19 +78,15 @@ public final class KnetFragmentAssembler {
     }
 
     /**
-     * Starts a message in the first free slot, which minimizes the number of buffers. If all slots are in use, evicts
-     * the oldest message.
+     * Starts a message in the first slot that is free or holds an expired message, which minimizes the number of
+     * buffers. If all slots are in use, the oldest message has expired.
      */
     private Message begin(final long number, final int fragments, final byte[] frame) {
         int slot = 0;
-        for (int i = 0; i < MAX_INCOMPLETE_MESSAGES; i++) {
-            if (messages[i] == null || messages[i].missing == 0) {
-                slot = i;
-                break;
-            }
-            if (messages[i].startOrder - messages[slot].startOrder < 0) {
-                slot = i;
-            }
+        while (messages[slot] != null
+                && messages[slot].missing > 0
+                && startOrder - messages[slot].startOrder < MAX_INCOMPLETE_MESSAGES) {
+            slot++;
         }
         if (messages[slot] == null) {
             messages[slot] = new Message(memory);

@@ -85,6 +85,20 @@ class KnetFragmentAssemblerTest {
         assertEquals(1, buffers.size());
     }
 
+    @Test
+    void shouldNotAccumulateBuffersWhenFragmentsAreLostNowAndThen() {
+        final byte[] bytes = new byte[10];
+        final Set<Long> buffers = new HashSet<>();
+        for (int number = 1; number <= 5000; number++) {
+            assertEquals(0, add(number, 2, 1, bytes, 0, 10));
+            if (number % 100 != 0) {
+                assertEquals(20, add(number, 2, 2, bytes, 0, 10));
+                buffers.add(reassembly.completed().segment().address());
+            }
+        }
+        assertEquals(2, buffers.size());
+    }
+
     private int add(
             final long number,
             final int count,
