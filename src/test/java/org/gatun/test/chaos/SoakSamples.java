@@ -31,7 +31,8 @@ final class SoakSamples {
     /** What is measured. Resources are those of the engine and the replica that are never restarted. */
     enum Gauge {
         ENGINE_HEAP("engine heap, KiB", 256, 0),
-        ENGINE_MALLOC("engine malloc, KiB", 1024, 0),
+        /** The pools of frames and fragments grow in steps of up to a megabyte, at the worst burst so far. */
+        ENGINE_MALLOC("engine malloc, KiB", 2048, 0),
         /** Includes what is bounded but fills slowly: compiled code, freed memory, and the pages of client queues. */
         ENGINE_RESIDENT("engine RSS, KiB", 16_384, 0),
         ENGINE_MAPPINGS("engine mappings", 0, 0),
