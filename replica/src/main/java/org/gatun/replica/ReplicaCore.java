@@ -268,8 +268,8 @@ final class ReplicaCore {
     /**
      * Asks for a new state if the state is lost, or turns out to be. Has no effect once a state is active.
      *
-     * @param snapshot the new state from {@link ReplicatedLog#snapshotOf}, which this method takes over,
-     *  or {@code null} for a survivor's
+     * @param snapshot the new state from {@link ReplicatedLog#snapshotOf}, which this method takes over, or
+     *     {@code null} for a survivor's
      */
     void recover(final Snapshot snapshot) {
         choose(new Choice(snapshot == null ? Outcome.RECOVER_FROM_SURVIVOR : Outcome.RECOVER_FROM_SNAPSHOT, snapshot));
@@ -484,11 +484,16 @@ final class ReplicaCore {
         submissions.onTick();
         applier.onTick();
         ticks++;
+        checkFailures();
+        checkProgress();
+        // Last, because a replica that is writing suspects no other.
         if (!applier.confirmed().equals(lastConfirmed)) {
             lastConfirmed = applier.confirmed();
             store.sync(() -> {});
         }
-        checkFailures();
+    }
+
+    private void checkProgress() {
         if (isWithdrawn) {
             isWithdrawn = backlogBytes() > settings.maxBacklogBytes() / 2;
             if (!isWithdrawn && !members.isEmpty()) {

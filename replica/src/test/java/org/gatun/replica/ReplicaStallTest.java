@@ -101,6 +101,21 @@ class ReplicaStallTest {
     }
 
     @Test
+    void shouldReplaceAHungLeaderWhileTheOthersWorkOffABacklog() {
+        start(3, true);
+        final List<Process> followers = List.of(group.process(2), group.process(3));
+        followers.forEach(follower -> follower.isApplierHung = true);
+        IntStream.range(0, MAX_TICKS).forEach(i -> ticksToCommit(1));
+        group.hang(group.process(1));
+        submit(2);
+        for (int i = 0; i < MAX_TICKS; i++) {
+            followers.forEach(Process::runApplierTask);
+            tick(1);
+        }
+        assertNotEquals(1, leader(2));
+    }
+
+    @Test
     void shouldNotWaitForTheStateMachineOrTheDiskOfTheLeader() {
         start(3, true);
         final Process leader = group.process(leader(1));

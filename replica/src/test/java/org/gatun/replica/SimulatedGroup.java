@@ -142,6 +142,11 @@ final class SimulatedGroup {
             }
         }
 
+        /** Runs the next task of the applier, even if it is hung. */
+        void runApplierTask() {
+            applierTasks.remove().run();
+        }
+
         boolean hasCrashed() {
             return hasCrashed;
         }
