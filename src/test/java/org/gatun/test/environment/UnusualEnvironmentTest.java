@@ -1,6 +1,7 @@
 package org.gatun.test.environment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -115,6 +116,8 @@ class UnusualEnvironmentTest {
                     CommandRunner.run(tool, "-J-Dsun.tools.attach.attachTimeout=500", pid, "VM.uptime")
                             .status());
             assertTrue(engine.logged("attach-unavailable") > 0, () -> engine.lastLogLines(40));
+            // Longer than the engine ignores SIGQUIT after the last one of a tool.
+            assertFalse(engine.awaitExit(Duration.ofSeconds(4)), () -> engine.lastLogLines(40));
 
             CommandRunner.run("kill", "-QUIT", pid).orThrow();
             assertTrue(engine.awaitExit(TIMEOUT), () -> engine.lastLogLines(40));

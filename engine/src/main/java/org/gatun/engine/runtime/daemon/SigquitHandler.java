@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.Signals;
@@ -12,22 +13,36 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops the engine on SIGQUIT, which Debian's init script sends. JDK tools also send SIGQUIT, to start the attach
- * listener, which in this JVM runs from startup. Stateless.
+ * listener, which in this JVM runs from startup. Confined to the signal thread.
  */
 final class SigquitHandler {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+
+    /**
+     * How long SIGQUIT is ignored after a tool's. A tool repeats the signal at intervals of up to 1.4 s, and deletes its
+     * marker file right after the last one.
+     */
+    private static final long ATTACH_GRACE_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private long graceEndNs = System.nanoTime();
 
     private SigquitHandler() {}
 
     /** Installs the handler, which calls {@code stop} on the signal thread. */
     static void install(final Runnable stop) {
-        Signals.handleAlways(LinuxAbi.SIGQUIT, signal -> {
-            if (isToolAttaching()) {
-                LOG.warn("A JDK tool cannot attach: the JVM's attach socket was removed from /tmp");
-            } else {
-                stop.run();
-            }
-        });
+        final SigquitHandler handler = new SigquitHandler();
+        Signals.handleAlways(LinuxAbi.SIGQUIT, signal -> handler.onSignal(stop));
+    }
+
+    private void onSignal(final Runnable stop) {
+        if (isToolAttaching()) {
+            graceEndNs = System.nanoTime() + ATTACH_GRACE_NS;
+        }
+        if (System.nanoTime() - graceEndNs < 0) {
+            LOG.warn("A JDK tool cannot attach: the JVM's attach socket was removed from /tmp");
+        } else {
+            stop.run();
+        }
     }
 
     /** Returns whether a JDK tool is attaching. Such tools create a marker file before sending SIGQUIT. */
