@@ -151,6 +151,25 @@ final class SafetyTest {
         assertNull(SafetyScenario.of(SafetyScenario.planOf(seed)).run().failure());
     }
 
+    /** At 20 per second, the joins of seven nodes alone take 120 kbit/s of each port. */
+    @ParameterizedTest
+    @CsvSource({"0, 12000", "0, 60000", "1, 12000"})
+    void shouldKeepTheQuorumAndAdmitARestartedNodeOnSlowPorts(final int links, final int queueBytes) {
+        final ClusterPlan plan = new ClusterPlan(1, 7);
+        plan.links = links;
+        final Fault ports = Fault.ofPaths(FaultKind.PORT_BYTE_RATE, Fault.paths(7, (_, _) -> true), 100, queueBytes);
+        final Fault kill = Fault.ofNode(FaultKind.KILL, 6, 0);
+        final SafetyHistory history =
+                checkedHistory(play(plan, List.of(ports.during(0, 36_000), kill.during(5000, 5200))));
+        assertTrue(
+                history.quorums.stream().allMatch(quorum -> quorum.quorate() || quorum.node() == 6), history::toString);
+        // Token + consensus.
+        assertEquals(
+                7,
+                history.quorumAt(6, history.lastRestartMs() + 13_750).members().size(),
+                history::toString);
+    }
+
     /** Shows that the forgeries are well-formed and are rejected only because the attacker has no key. */
     @Test
     void shouldLetForgerChangeMembershipOnlyWithoutEncryption() {

@@ -52,6 +52,7 @@ public final class JoinHandler {
         }
         detector.onCapabilities(join.systemFrom, join.capabilities, nowNs);
         detector.onJoinReceived(join.systemFrom, nowNs);
+        ring.joinRoundTrips.onJoin(join, nowNs);
         if (filter.isStaleAfterPause(join, nowNs) || !membership.admits(join.systemFrom, nowNs)) {
             return;
         }

@@ -143,8 +143,11 @@ final class LinkStateProber {
         relayed.removeIf(other -> !isMissedByAny(other.origin(), receivers));
         final boolean changed = !own.hasSameContent(sent)
                 || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
+        // A congested port changes the link state all the time, so changes are sent at most once per round trip.
+        final boolean isDue =
+                untilNextProbeNs(nowNs) <= 0 || changed && nowNs - sentNs >= ring.joinRoundTrips.longestNs(nowNs);
         // Under back pressure a probe would only lengthen the queue.
-        if ((changed || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isBackPressured()) {
+        if (isDue && !ring.transport.isBackPressured()) {
             send(own, relayed, nowNs);
         }
         changedOrigins.clear();

@@ -7,6 +7,7 @@ import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.JoinRoundTrips;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
@@ -185,12 +186,16 @@ public final class Membership {
         ring.timers.cancel(RingTimers.SEND_JOIN);
         ring.counters.membJoinTx++;
         ring.transport.discardPendingSends();
-        ring.multicastControl(joinBytes, encodeJoin(false, procList));
-    }
-
-    private int encodeJoin(final boolean leave, final NodeSet proc) {
-        return ExtensionEnvelope.appendCapabilities(
-                joinBytes, JoinMessage.encode(joinBytes, leave, ring.myId, ring.seq(), proc, failedList), capabilities);
+        final int length = JoinMessage.encode(joinBytes, false, ring.myId, ring.seq(), procList, failedList);
+        ring.multicastControl(
+                joinBytes,
+                JoinMessage.appendEnvelope(
+                        joinBytes,
+                        length,
+                        capabilities,
+                        procList,
+                        JoinRoundTrips.timestampMs(nowNs),
+                        nodeId -> ring.joinRoundTrips.transitMs(nodeId, nowNs)));
     }
 
     public void sendLeave() {
@@ -199,7 +204,10 @@ public final class Membership {
         others.set(procList);
         others.remove(ring.myId);
         ring.counters.membJoinTx++;
-        final int length = encodeJoin(true, others);
+        final int length = ExtensionEnvelope.appendCapabilities(
+                joinBytes,
+                JoinMessage.encode(joinBytes, true, ring.myId, ring.seq(), others, failedList),
+                capabilities);
         ring.transport.discardPendingSends();
         ring.multicastToOthers(joinBytes, length);
     }
@@ -210,7 +218,9 @@ public final class Membership {
                 ring.network.onJoinAwaited(procList.get(i));
             }
         }
-        sendJoin(nowNs);
+        if (!usesLinkState() || nowNs - lastJoinNs >= ring.joinRoundTrips.longestNs(nowNs)) {
+            sendJoin(nowNs);
+        }
         ring.timers.arm(RingTimers.JOIN, ring.parameters().join(), nowNs);
     }
 
