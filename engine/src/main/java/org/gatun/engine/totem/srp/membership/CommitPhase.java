@@ -3,6 +3,7 @@ package org.gatun.engine.totem.srp.membership;
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.OldRingState;
 import org.gatun.engine.totem.srp.state.RingContext;
@@ -130,21 +131,33 @@ public final class CommitPhase {
         return oldRing.isOriginOf(incoming, mine) && incoming.aru[mine] == oldRing.aru();
     }
 
+    /**
+     * Returns whether the token is for this node, on its first rotation, and of a later ring of the proposed members.
+     *
+     * <p>C corosync accepts that only in gather. If commit tokens are slower than joins, the members then commit to an
+     * attempt that the representative has abandoned, ignore its next one, and can stay one attempt behind forever.
+     * Accepting the later token is the same as a token timeout just before it.
+     */
+    private boolean startsCommit() {
+        return (ring.state() == RingState.GATHER
+                        || ring.state() == RingState.COMMIT && ring.offers(ProtocolExtension.LINK_STATE))
+                && incoming.members.isEqualTo(proposal.candidates())
+                && Long.compareUnsigned(incoming.ringSeq, ring.seq()) > 0
+                && incoming.index < incoming.members.size()
+                && incoming.members.get(incoming.index) == ring.myId;
+    }
+
     public void onCommitToken(final Frame frame, final long nowNs, final OrfTokenSource tokenSource) {
         if (!incoming.decode(frame) || !filter.isPlausible(incoming.ringSeq)) {
             ring.counters.rxMsgDropped++;
             return;
         }
+        if (startsCommit()) {
+            token.decode(frame);
+            enterCommit(nowNs);
+            return;
+        }
         switch (ring.state()) {
-            case GATHER -> {
-                if (incoming.members.isEqualTo(proposal.candidates())
-                        && Long.compareUnsigned(incoming.ringSeq, ring.seq()) > 0
-                        && incoming.index < incoming.members.size()
-                        && incoming.members.get(incoming.index) == ring.myId) {
-                    token.decode(frame);
-                    enterCommit(nowNs);
-                }
-            }
             case COMMIT -> {
                 if (ring.isMyRing(incoming.ringRep, incoming.ringSeq)
                         && incoming.index == incoming.members.size()

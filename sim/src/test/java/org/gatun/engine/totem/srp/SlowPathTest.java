@@ -1,0 +1,77 @@
+package org.gatun.engine.totem.srp;
+
+import static org.gatun.sim.cluster.ScriptedRing.MS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedRing;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the forming of a ring on paths that have become slow. The timeouts are the defaults of three nodes. */
+final class SlowPathTest {
+    private static ScriptedRing formed(final ScriptedRing cluster) {
+        cluster.form(1, 2, 3);
+        cluster.run(3000);
+        return cluster;
+    }
+
+    /** The join timer ticks every 50 ms, and the longest interval is an eighth of the consensus timeout: 544 ms. */
+    @ParameterizedTest
+    @CsvSource({"true, 0, 50", "true, 20, 50", "true, 90, 200", "true, 400, 550", "false, 400, 50"})
+    void shouldRepeatAJoinOncePerRoundTripOnlyUnderLinkStateRules(
+            final boolean linkState, final int oneWayMs, final int intervalMs) {
+        final ScriptedRing ring = new ScriptedRing(3, RingSettings.ofThreeNodes());
+        try (ScriptedRing cluster = formed(linkState ? ring : ring.withoutLinkState())) {
+            cluster.queueingNs = (to, bytes) -> oneWayMs * MS;
+            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+            cluster.runUntil("a gather", 6000, all -> all.node(1).ring.state() == RingState.GATHER);
+            cluster.run(2000);
+            final int from = cluster.wire.size();
+            cluster.run(1200);
+            final long[] sentNs = cluster.sent(from, TotemHeader.JOIN).stream()
+                    .filter(sent -> sent.from() == 1)
+                    .mapToLong(ScriptedRing.Sent::timeNs)
+                    .toArray();
+            assertEquals(intervalMs, Math.round((double) (sentNs[1] - sentNs[0]) / MS));
+            cluster.runUntil("a ring of two", 10_000, all -> all.node(1).operational(1, 2));
+        }
+    }
+
+    /** The last ring's rotation took less than a millisecond, which would allow ten copies before the first reply. */
+    @Test
+    void shouldNotRepeatTheCommitTokenWithinTheRoundTrip() {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            cluster.queueingNs = (to, bytes) -> 100 * MS;
+            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+            final int from = cluster.wire.size();
+            cluster.runUntil("a recovery", 10_000, all -> all.node(1).ring.state() == RingState.RECOVERY);
+            final long copies = cluster.sent(from, TotemHeader.COMMIT_TOKEN).stream()
+                    .filter(sent -> sent.from() == 1 && sent.commitToken().index == 1)
+                    .count();
+            assertTrue(copies <= 2, () -> copies + " copies");
+        }
+    }
+
+    /** Node 1 abandons its first attempt, whose token then reaches node 2 after the joins of the second gather. */
+    @Test
+    void shouldLeaveAnAbandonedCommitForTheRepresentativesNextOne() {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            cluster.queueingNs = (to, bytes) -> bytes[3] == TotemHeader.COMMIT_TOKEN ? 300 * MS : 0;
+            cluster.node(1).ring.forceGather();
+            cluster.runUntil("a commit", 100, all -> all.node(1).ring.state() == RingState.COMMIT);
+            cluster.run(100);
+            cluster.node(1).ring.forceGather();
+            cluster.run(1);
+            cluster.runUntil("a commit of node 2", 300, all -> all.node(2).ring.state() == RingState.COMMIT);
+            assertEquals(
+                    cluster.node(1).ring.ringId().sequence() - 4,
+                    cluster.node(2).ring.ringId().sequence());
+            cluster.runUntil("a ring", 2000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
+        }
+    }
+}
