@@ -55,6 +55,9 @@ public final class PacemakerCluster implements AutoCloseable {
         </cib>
         """;
 
+    /** Stands in for {@code After=corosync.service}. By itself, pacemakerd gives up on the engine after 15 s. */
+    private static final String AWAIT_ENGINE = " && until corosync-cmapctl totem >/dev/null; do sleep 0.2; done";
+
     private static final Pattern ONLINE =
             Pattern.compile("<node name=\"node(\\d)\" [^>]*online=\"true\" [^>]*pending=\"false\"");
 
@@ -97,7 +100,7 @@ public final class PacemakerCluster implements AutoCloseable {
                     node,
                     new AuxiliaryDaemon(
                             engine,
-                            DIRECTORIES.formatted(engine.configuration(), directory(engine)),
+                            DIRECTORIES.formatted(engine.configuration(), directory(engine)) + AWAIT_ENGINE,
                             "env",
                             "PCMK_logfile=none",
                             "PCMK_stderr=1",
