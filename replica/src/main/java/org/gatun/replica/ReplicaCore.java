@@ -219,11 +219,6 @@ final class ReplicaCore {
                 voters);
     }
 
-    /** Submits a command, or a no-op if it is {@code null}. */
-    SubmittedCommand submit(final byte[] command) {
-        return submit(new SubmittedCommand(command, null));
-    }
-
     SubmittedCommand submit(final SubmittedCommand submission) {
         submissions.add(submission);
         if (isLost()) {

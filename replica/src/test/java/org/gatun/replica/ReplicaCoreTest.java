@@ -53,7 +53,7 @@ class ReplicaCoreTest {
             this.process = process;
             this.command = command;
             this.start = start;
-            submitted = process.core.submit(command == 0 ? null : RecordingStateMachine.bytes(command));
+            submitted = process.submit(command == 0 ? null : RecordingStateMachine.bytes(command));
         }
 
         private boolean isPending() {
@@ -136,7 +136,7 @@ class ReplicaCoreTest {
                 final List<SimulatedGroup.Process> running = group.running();
                 call(running.get(random.nextInt(running.size())), random.nextInt(4) == 0);
                 if (random.nextInt(10) == 0) {
-                    running.get(random.nextInt(running.size())).core.submit(new byte[SimulatedGroup.TOO_LONG]);
+                    running.get(random.nextInt(running.size())).submit(new byte[SimulatedGroup.TOO_LONG]);
                 }
             }
             if (!pending.isEmpty() && random.nextInt(100) == 0) {
@@ -324,7 +324,7 @@ class ReplicaCoreTest {
         final SimulatedGroup group = threeNodes();
         final SimulatedGroup.Process process = group.running().getFirst();
         call(process, false);
-        final SubmittedCommand rejected = process.core.submit(new byte[SimulatedGroup.TOO_LONG]);
+        final SubmittedCommand rejected = process.submit(new byte[SimulatedGroup.TOO_LONG]);
         call(process, false);
         settle(group);
         assertNotNull(rejected.failure);

@@ -66,7 +66,7 @@ class ReplicaPartitionTest {
     }
 
     private SubmittedCommand submit(final int node, final long command) {
-        final SubmittedCommand submitted = core(node).submit(RecordingStateMachine.bytes(command));
+        final SubmittedCommand submitted = group.process(node).submit(RecordingStateMachine.bytes(command));
         settle();
         return submitted;
     }
@@ -162,7 +162,7 @@ class ReplicaPartitionTest {
     @Test
     void shouldNotAcknowledgeACommandByItsResultInADiscardedState() throws IOException {
         start(4, 1);
-        final SubmittedCommand submitted = core(4).submit(RecordingStateMachine.bytes(8));
+        final SubmittedCommand submitted = group.process(4).submit(RecordingStateMachine.bytes(8));
         group.runAlone(group.process(4));
         group.hang(group.process(4));
         stepAll();
@@ -188,7 +188,7 @@ class ReplicaPartitionTest {
             start(3, seed);
             separate(3);
             settle();
-            final SubmittedCommand submitted = core(2).submit(RecordingStateMachine.bytes(8));
+            final SubmittedCommand submitted = group.process(2).submit(RecordingStateMachine.bytes(8));
             for (int steps = seed % 10; steps > 0; steps--) {
                 group.step();
             }

@@ -158,7 +158,7 @@ class ReplicaRecoveryTest {
         switch (random.nextInt(10)) {
             case 0 -> process.isApplierHung = true;
             case 1 -> process.isDiskHung = true;
-            case 2 -> process.core.submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
+            case 2 -> process.submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
             case 3 -> {
                 if (isDurable) {
                     process.disk.failAfter(random.nextInt(4), random.nextBoolean());
@@ -205,7 +205,7 @@ class ReplicaRecoveryTest {
 
     private Call call(final Process process) {
         final long command = ++now;
-        pending.add(new Call(process, command, process.core.submit(RecordingStateMachine.bytes(command)), now));
+        pending.add(new Call(process, command, process.submit(RecordingStateMachine.bytes(command)), now));
         return pending.getLast();
     }
 

@@ -64,7 +64,7 @@ class ReplicaStallTest {
     }
 
     private SubmittedCommand submit(final int node) {
-        final SubmittedCommand submitted = group.process(node).core.submit(RecordingStateMachine.bytes(++lastCommand));
+        final SubmittedCommand submitted = group.process(node).submit(RecordingStateMachine.bytes(++lastCommand));
         stepAll();
         return submitted;
     }
@@ -250,7 +250,7 @@ class ReplicaStallTest {
     void shouldPackTheCommandsThatWaitForAMessageInFlight() {
         start(3, false);
         final List<SubmittedCommand> burst = IntStream.range(0, 100)
-                .mapToObj(i -> group.process(2).core.submit(RecordingStateMachine.bytes(++lastCommand)))
+                .mapToObj(i -> group.process(2).submit(RecordingStateMachine.bytes(++lastCommand)))
                 .toList();
         int steps = 0;
         while (group.step()) {
@@ -264,7 +264,7 @@ class ReplicaStallTest {
     void shouldLetTheApplicationDecideIfNoReplicaIsLeftToConfirmAnException() {
         start(2, false);
         group.running().forEach(process -> process.isApplierHung = true);
-        group.process(2).core.submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
+        group.process(2).submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
         stepAll();
         group.kill(2);
         group.start(2);
@@ -326,7 +326,7 @@ class ReplicaStallTest {
         start(3, false);
         group.process(1).whileInQuery(() -> {
             tick(MAX_TICKS);
-            group.process(1).core.submit(RecordingStateMachine.bytes(++lastCommand));
+            group.process(1).submit(RecordingStateMachine.bytes(++lastCommand));
             group.runAlone(group.process(1));
             group.setLossRate(1);
             separate(1);

@@ -130,6 +130,11 @@ final class SimulatedGroup {
             return true;
         }
 
+        /** Submits a command, or a no-op if it is {@code null}. */
+        SubmittedCommand submit(final byte[] command) {
+            return core.submit(new SubmittedCommand(command, null));
+        }
+
         /** Runs the rest of a test while this process's state machine is in a query. */
         void whileInQuery(final Runnable rest) {
             final SubmittedCommand read = core.submit(new SubmittedCommand(null, () -> {
