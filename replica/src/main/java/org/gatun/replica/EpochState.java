@@ -84,6 +84,25 @@ final class EpochState {
         return election.nodesWhere(member -> acceptedBy.getOrDefault(member, -1L) >= count);
     }
 
+    /** Returns the voters that have not accepted this many entries. */
+    Set<Integer> nodesBehind(final VoterSet voters, final long count) {
+        final Set<Integer> behind = voters.all();
+        behind.removeAll(nodesThatAccepted(count));
+        return behind;
+    }
+
+    /** Describes what the next commit of an active epoch is waiting for. */
+    String describeDelay() {
+        if (election.isEchoInFlight || committed >= received) {
+            return "the engine has not delivered this replica's last message: it is stopped or overloaded, or the ring"
+                    + " is changing";
+        }
+        return committed == accepted
+                ? "the leader " + leader + " has not proposed the last commands"
+                : "waiting for the votes of nodes " + nodesBehind(start.voters(), committed + 1)
+                        + ", whose replicas or disks are slow or absent";
+    }
+
     /** Returns whether commands can be committed. */
     boolean isActive() {
         return committed >= 0;

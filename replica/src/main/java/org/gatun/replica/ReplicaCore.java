@@ -342,15 +342,7 @@ final class ReplicaCore {
             return status(Phase.CATCHING_UP, "restoring the state");
         }
         if (epochState != null && epochState.isPositionChecked && !epochState.isCaughtUp) {
-            final String failure = epochState.snapshot.failure();
-            return failure == null
-                    ? status(
-                            Phase.CATCHING_UP,
-                            (epochState.snapshot.isReceiving()
-                                            ? "receiving the state from "
-                                            : "waiting for a snapshot from ")
-                                    + epochState.leader)
-                    : status(Phase.TRANSFER_FAILED, "no state from " + epochState.leader + ": " + failure);
+            return status(epochState.snapshot.phase(), epochState.snapshot.describe(epochState.leader));
         }
         if (isLost()) {
             return status(Phase.STATE_LOST, loss.getMessage());
@@ -380,34 +372,19 @@ final class ReplicaCore {
     /** Describes what a pending submission is waiting for. */
     String describeDelay() {
         final ReplicaStatus status = status();
-        if (status.phase() != Phase.READY) {
-            final String local = applier.describeDelay();
-            return status.description()
-                    + (local == null || isWithdrawn ? "" : "; " + local)
-                    + (store.isWriting() ? "; a write to the directory is in progress" : "");
+        final String local = applier.describeDelay();
+        if (status.phase() == Phase.READY) {
+            return local == null ? epochState.describeDelay() : local;
         }
-        if (applier.describeDelay() != null) {
-            return applier.describeDelay();
-        }
-        if (election.isEchoInFlight || epochState.committed >= epochState.received) {
-            return "the engine has not delivered this replica's last message: it is stopped or overloaded, or the ring"
-                    + " is changing";
-        }
-        if (epochState.committed == epochState.accepted) {
-            return "the leader " + epochState.leader + " has not proposed the last commands";
-        }
-        final Set<Integer> late = voters.all();
-        late.removeAll(epochState.nodesThatAccepted(epochState.committed + 1));
-        return "waiting for the votes of nodes " + late + ", whose replicas or disks are slow or absent";
+        return status.description()
+                + (local == null || isWithdrawn ? "" : "; " + local)
+                + (store.isWriting() ? "; a write to the directory is in progress" : "");
     }
 
     /** Describes what a change of the voters is waiting for. */
     String describeDelay(final VoterSet wanted) {
-        final Set<Integer> missing = wanted.all();
-        if (isActive()) {
-            missing.removeAll(epochState.nodesThatAccepted(0));
-        }
-        return isActive() && !missing.isEmpty() ? "no replica has the state on nodes " + missing : describeDelay();
+        final Set<Integer> missing = isActive() ? epochState.nodesBehind(wanted, 0) : Set.of();
+        return missing.isEmpty() ? describeDelay() : "no replica has the state on nodes " + missing;
     }
 
     private String describeBacklog() {

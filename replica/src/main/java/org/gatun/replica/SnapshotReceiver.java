@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
+import org.gatun.Member;
+import org.gatun.ReplicaStatus.Phase;
 
 /**
  * Collects the chunks of one state transfer. The transfers of an epoch are equivalent, so it takes the first whose
@@ -59,11 +61,6 @@ final class SnapshotReceiver {
         }
     }
 
-    /** Returns whether a transfer has begun. */
-    boolean isReceiving() {
-        return received != null;
-    }
-
     /** Handles a TRANSFER_FAILED message. */
     void onFailure(final ByteBuffer message) {
         if (message.getLong() == transfer || received == null) {
@@ -72,9 +69,16 @@ final class SnapshotReceiver {
         }
     }
 
-    /** Returns why the last transfer failed, or {@code null}. */
-    String failure() {
-        return failure;
+    Phase phase() {
+        return failure == null ? Phase.CATCHING_UP : Phase.TRANSFER_FAILED;
+    }
+
+    /** Describes the progress of the transfer, or why the last one failed. */
+    String describe(final Member sender) {
+        if (failure != null) {
+            return "no state from " + sender + ": " + failure;
+        }
+        return (received == null ? "waiting for a snapshot from " : "receiving the state from ") + sender;
     }
 
     /** Releases an incomplete snapshot. */
