@@ -84,7 +84,7 @@ record VoterSet(int quorumSize, List<Integer> nodes, List<Integer> next) {
 
     /** Returns whether the given nodes include a quorum of voters. */
     boolean isQuorum(final Set<Integer> candidates) {
-        return count(candidates) >= quorumSize && (!isJoint() || target().isQuorum(candidates));
+        return isFormerQuorum(candidates) && (!isJoint() || target().isQuorum(candidates));
     }
 
     /** Returns whether the given nodes could have committed an entry, either before the change in progress or in it. */
