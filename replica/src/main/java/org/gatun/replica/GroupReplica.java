@@ -248,7 +248,7 @@ final class GroupReplica implements Replica {
     private void onTick() {
         core.onTick();
         final boolean wasStalled = isStalled;
-        isStalled = core.submissions.longestWaitTicks() > ReplicaCore.TICKS_PER_STALL_BOUND;
+        isStalled = core.isStalled();
         if (isStalled && !wasStalled) {
             stalls++;
         }

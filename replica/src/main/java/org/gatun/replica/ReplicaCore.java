@@ -220,6 +220,7 @@ final class ReplicaCore {
     }
 
     SubmittedCommand submit(final SubmittedCommand submission) {
+        submission.tick = ticks;
         submissions.add(submission);
         if (isLost()) {
             sendLossCheck();
@@ -394,6 +395,11 @@ final class ReplicaCore {
         return store.isWriting() ? ": the disk is slow" : "";
     }
 
+    /** Returns whether a submission has been pending for longer than the stall bound. */
+    boolean isStalled() {
+        return submissions.hasPendingBefore(ticks - TICKS_PER_STALL_BOUND);
+    }
+
     /** Returns the number of committed entries that the state machine has not applied. */
     long lag() {
         return applier.backlogEntries();
@@ -453,7 +459,6 @@ final class ReplicaCore {
 
     /** Handles a timer tick, of which there are {@link #TICKS_PER_STALL_BOUND} per stall bound. */
     void onTick() {
-        submissions.onTick();
         applier.onTick();
         ticks++;
         checkFailures();

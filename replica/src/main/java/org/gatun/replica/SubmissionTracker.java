@@ -34,7 +34,6 @@ final class SubmissionTracker {
     private int messagesInFlight;
     private long lastNumber;
     private long lastOrdinal;
-    private long ticks;
     /** The {@linkplain SubmittedCommand#footprint footprint} of the sent and unsent submissions. */
     private long pendingBytes;
 
@@ -45,7 +44,6 @@ final class SubmissionTracker {
 
     void add(final SubmittedCommand submission) {
         submission.ordinal = ++lastOrdinal;
-        submission.tick = ticks;
         unsent.add(submission);
         pendingBytes += submission.footprint();
     }
@@ -131,16 +129,10 @@ final class SubmissionTracker {
         }
     }
 
-    void onTick() {
-        ticks++;
-    }
-
-    /** Returns the number of ticks for which the oldest submission has been pending, or 0 if there is none. */
-    long longestWaitTicks() {
-        if (!sent.isEmpty()) {
-            return ticks - sent.firstEntry().getValue().tick;
-        }
-        return unsent.isEmpty() ? 0 : ticks - unsent.iterator().next().tick;
+    /** Returns whether a pending submission was made before the given tick. */
+    boolean hasPendingBefore(final long tick) {
+        final Collection<SubmittedCommand> oldest = sent.isEmpty() ? unsent : sent.values();
+        return !oldest.isEmpty() && oldest.iterator().next().tick < tick;
     }
 
     /**
@@ -155,7 +147,7 @@ final class SubmissionTracker {
             completed.add(submission);
             final SubmittedCommand noOp = new SubmittedCommand(null, null);
             noOp.number = number;
-            noOp.tick = ticks;
+            noOp.tick = submission.tick;
             sent.put(number, noOp);
             pendingBytes += noOp.footprint() - submission.footprint();
             resend();
