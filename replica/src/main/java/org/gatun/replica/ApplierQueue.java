@@ -95,7 +95,8 @@ final class ApplierQueue {
         for (final Committed one : entries) {
             final Throwable thrown = applier.apply(one.index, one.entry);
             if (thrown != null) {
-                effects.add(() -> divergence.onFailure(one.index));
+                final Failures failures = applier.failures();
+                effects.add(() -> divergence.onFailure(one.index, failures));
             }
             if (one.submission != null) {
                 addCompletion(one.submission, thrown, effects);
@@ -197,7 +198,7 @@ final class ApplierQueue {
                 for (long i = 0; i < stored.header().committedEntries(); i++) {
                     index = in.readLong();
                     if (applier.apply(index, LogEntry.read(in)) != null) {
-                        check.onFailure(index);
+                        check.onFailure(index, applier.failures());
                     }
                     if (index == expected.index()) {
                         check.onReplayed(expected);

@@ -68,9 +68,9 @@ final class DivergenceCheck {
         confirmed = before.index;
     }
 
-    /** Records that the command with this index has thrown. */
-    void onFailure(final long index) {
-        history.put(index, failures().plus(index));
+    /** Records that the command with this index has thrown, and the failures up to and including it. */
+    void onFailure(final long index, final Failures failures) {
+        history.put(index, failures);
         if (history.size() > MAX_HISTORY) {
             history.pollFirstEntry();
         }
