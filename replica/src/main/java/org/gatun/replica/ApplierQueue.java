@@ -1,20 +1,25 @@
 package org.gatun.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.gatun.replica.ReplicaMessages.FAILURE_CHECK;
+import static org.gatun.replica.ReplicaMessages.FAILURE_REPORT;
 
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.gatun.GatunException;
+import org.gatun.Member;
 import org.gatun.StateMachine;
 import org.gatun.ipc.api.CsError;
 import org.gatun.replica.DeduplicationTable.Result;
@@ -242,8 +247,47 @@ final class ApplierQueue {
         });
     }
 
+    /** Asks all replicas for their {@link Failures}. This needs no epoch, which may be waiting for a local snapshot. */
+    void requestReports(final LogPosition own, final long committed) {
+        host.send(allocate(FAILURE_CHECK, own, Long.BYTES).putLong(committed).flip());
+    }
+
+    /** Handles a FAILURE_CHECK or a FAILURE_REPORT, given this replica's position and committed index. */
+    void onFailureMessage(
+            final Member from,
+            final byte kind,
+            final Epoch epoch,
+            final ByteBuffer message,
+            final LogPosition own,
+            final long committed) {
+        // Without a majority, the same index of a state may hold other commands in another epoch.
+        if (message.getLong() != own.stateId() || !own.voters().requiresMajority() && !epoch.equals(own.epoch())) {
+            return;
+        }
+        if (kind == FAILURE_REPORT) {
+            final Mark report = Mark.get(message);
+            if (report.index() <= committed) {
+                withDivergenceCheck(check -> check.onReport(from, report, own.voters()));
+            }
+            return;
+        }
+        final long index = Math.min(message.getLong(), committed);
+        final ByteBuffer report = allocate(FAILURE_REPORT, own, Mark.LENGTH);
+        withDivergenceCheck(check -> Optional.ofNullable(check.markAt(index))
+                .ifPresent(mark -> host.send(mark.put(report).flip())));
+    }
+
+    private static ByteBuffer allocate(final byte kind, final LogPosition own, final int length) {
+        return ReplicaMessages.allocate(kind, own.epoch(), Long.BYTES + length).putLong(own.stateId());
+    }
+
+    /** Accepts all failures, including those of the queued work, without a quorum. */
+    void confirm() {
+        withDivergenceCheck(DivergenceCheck::confirm);
+    }
+
     /** Passes the check to an action, as an event, once the queued work is done. */
-    void withDivergenceCheck(final Consumer<DivergenceCheck> action) {
+    private void withDivergenceCheck(final Consumer<DivergenceCheck> action) {
         host.runOnApplier(() -> host.update(() -> publish(List.of(() -> action.accept(divergence)))));
     }
 

@@ -557,37 +557,10 @@ final class ReplicaCore {
         }
     }
 
-    /**
-     * Asks all replicas for their {@link Failures} while the local ones are unconfirmed. This works without an epoch,
-     * which may be waiting for this replica's snapshot.
-     */
     private void checkFailures() {
         if (!applier.isConfirmed() && !members.isEmpty()) {
-            host.send(ReplicaMessages.allocate(FAILURE_CHECK, epoch, 2 * Long.BYTES)
-                    .putLong(stateId)
-                    .putLong(state.committed())
-                    .flip());
+            applier.requestReports(position(), state.committed());
         }
-    }
-
-    private void onFailureMessage(final Member from, final byte kind, final Epoch theirs, final ByteBuffer message) {
-        // Without a majority, the same index of a state may hold other commands in another epoch.
-        if (message.getLong() != stateId || !voters.requiresMajority() && !theirs.equals(epoch)) {
-            return;
-        }
-        if (kind == FAILURE_REPORT) {
-            final Mark report = Mark.get(message);
-            final VoterSet current = voters;
-            if (report.index() <= state.committed()) {
-                applier.withDivergenceCheck(check -> check.onReport(from, report, current));
-            }
-            return;
-        }
-        final long index = Math.min(message.getLong(), state.committed());
-        final ByteBuffer report = ReplicaMessages.allocate(FAILURE_REPORT, epoch, Long.BYTES + Mark.LENGTH)
-                .putLong(stateId);
-        applier.withDivergenceCheck(check -> Optional.ofNullable(check.markAt(index))
-                .ifPresent(own -> host.send(own.put(report).flip())));
     }
 
     private void startElection() {
@@ -617,7 +590,7 @@ final class ReplicaCore {
         if (kind == PREPARE) {
             onPrepare(from, messageEpoch);
         } else if (kind == FAILURE_CHECK || kind == FAILURE_REPORT) {
-            onFailureMessage(from, kind, messageEpoch, message);
+            applier.onFailureMessage(from, kind, messageEpoch, message, position(), state.committed());
         } else if (election != null && messageEpoch.equals(election.epoch)) {
             if (kind == PROMISE) {
                 onPromise(from, LogPosition.get(message));
@@ -631,7 +604,6 @@ final class ReplicaCore {
                 onEcho();
             } else if (kind == KEEPALIVE) {
                 onKeepalive();
-
             } else if (kind == LOSS_CHECK && from.equals(self) && isLost()) {
                 submissions.rejectUpTo(message.getLong(), loss);
             }
@@ -777,7 +749,7 @@ final class ReplicaCore {
         }
         if (epochState.decision.outcome() == Outcome.RECOVER_FROM_SURVIVOR) {
             // The application has chosen this state as it is.
-            applier.withDivergenceCheck(DivergenceCheck::confirm);
+            applier.confirm();
         }
         state.rebase(epochState.start.index());
         joinEpoch();
@@ -883,7 +855,6 @@ final class ReplicaCore {
 
     /** Starts a state transfer. A failure affects only the receivers, and this replica keeps its state. */
     private void sendSnapshot() {
-
         final EpochState current = epochState;
         if (current.snapshotTicks >= 0) {
             return;
