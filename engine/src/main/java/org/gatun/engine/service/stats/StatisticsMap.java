@@ -11,6 +11,7 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.KeyChangeListener;
 import org.gatun.engine.config.cmap.KeyCursor;
+import org.gatun.engine.totem.srp.membership.ReportExchange;
 import org.gatun.ipc.api.CsError;
 
 /**
@@ -26,7 +27,6 @@ public final class StatisticsMap {
     private static final String CLEAR = "stats.clear.";
 
     private static final String CLEAR_ALL = CLEAR + "all";
-    private static final int MAX_TEXT_LENGTH = 16_000;
 
     private final TreeMap<String, Supplier<ConfigValue>> entries = new TreeMap<>();
     private final TreeMap<String, Runnable> clearers = new TreeMap<>();
@@ -74,7 +74,7 @@ public final class StatisticsMap {
     public static String join(final Stream<?> items) {
         final StringJoiner text = new StringJoiner(" ");
         items.map(Object::toString)
-                .takeWhile(item -> text.length() + item.length() < MAX_TEXT_LENGTH)
+                .takeWhile(item -> text.length() + item.length() < ReportExchange.MAX_LENGTH)
                 .forEachOrdered(text::add);
         return text.toString();
     }
