@@ -163,17 +163,16 @@ public final class Engine implements EngineControl {
         final ReportPublisher historyQuery =
                 new ReportPublisher(MemberReport.HISTORY, nodeId, statistics, history::text, wake);
         historyQuery.track(configuration.keys(), ring.exchangeHistory(historyQuery)::request);
-        final ReportPublisher linksQuery = new ReportPublisher(
-                MemberReport.LINKS,
-                nodeId,
-                statistics,
-                () -> links == null ? "" : KnetStatistics.report(links, nodeId),
-                wake);
-        linksQuery.track(configuration.keys(), ring.exchangeLinks(linksQuery)::request);
         final RingAgent ringAgent = new RingAgent(transport, ring, queues);
         environment.register(ringAgent);
-        final List<Agent> housekeeping = new ArrayList<>(
-                List.of(new StopAgent(), formation.agent(), transportStatistics, historyQuery, linksQuery));
+        final List<Agent> housekeeping =
+                new ArrayList<>(List.of(new StopAgent(), formation.agent(), transportStatistics, historyQuery));
+        if (links != null) {
+            final ReportPublisher linksQuery = new ReportPublisher(
+                    MemberReport.LINKS, nodeId, statistics, () -> KnetStatistics.report(links, nodeId), wake);
+            linksQuery.track(configuration.keys(), ring.exchangeLinks(linksQuery)::request);
+            housekeeping.add(linksQuery);
+        }
         housekeeping.addAll(process.agents());
         housekeeping.addAll(live.agents());
         housekeeping.addAll(environment.agents(live::totem, statistics));

@@ -267,10 +267,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
                     groups == null ? List.of() : groups.processes());
         }
 
-        /**
-         * Replaces the link reports of earlier queries. C corosync has none, and {@code udp} and {@code udpu} empty
-         * ones.
-         */
+        /** Replaces the link reports of earlier queries. C corosync, {@code udp} and {@code udpu} have none. */
         private void collectLinks(final SortedMap<String, CmapValue> stats, final Set<Integer> nodes)
                 throws CsException {
             final String prefix = MemberReport.LINKS.prefix();
