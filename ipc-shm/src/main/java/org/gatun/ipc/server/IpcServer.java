@@ -20,15 +20,7 @@ import org.gatun.natives.linux.Sockets;
 /**
  * The server side of libqb IPC: the services' listening sockets, their connections, and the overflow queues of slow
  * clients. It has no thread or event loop of its own. The owner waits on its epoll descriptor, forwards the events, and
- * calls {@link #doWork} in each duty cycle.
- * <pre>{@code
- *  timeout = from server.nextDeadlineNs(now);
- *  n = Epoll.epollWait(epollFd, events, timeout > 0 && server.requestWakeUps() ? timeout : 0);
- *  for each event of the server's group: server.onReady(data, bits, now);
- *  server.pollRequests(now);
- *  … other work that may send events …
- *  server.doWork(now);          // wakes the clients that were sent events since the last call
- * }</pre>
+ * calls {@link #pollRequests} and {@link #doWork} in each duty cycle.
  *
  * <p>No method blocks. A duty cycle lasts from one {@link #doWork} to the next, and clients cannot prolong it beyond
  * the {@link CycleBudget}; remaining work is deferred to the next cycle. A misbehaving client never causes an
