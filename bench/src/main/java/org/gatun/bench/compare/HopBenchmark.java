@@ -12,6 +12,7 @@ import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.ProcessUsage;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -49,10 +50,8 @@ public final class HopBenchmark extends Comparison {
     @Option(names = "--warmup", defaultValue = "2", description = "Warm-up time in seconds, at the same rate.")
     private double warmup;
 
-    @Option(
-            names = "--no-cpu-idle",
-            description = "Keep CPUs out of idle states by running a lowest-priority busy loop on each.")
-    private boolean noCpuIdle;
+    @Mixin
+    private CpuSleepPreventer sleepPreventer;
 
     private List<String> availableEvents;
 
@@ -70,21 +69,16 @@ public final class HopBenchmark extends Comparison {
         availableEvents = Stream.of(PerfCounter.INSTRUCTIONS, PerfCounter.SYSCALLS)
                 .filter(PerfCounter::isAvailable)
                 .toList();
-        return NETWORK.description("") + (noCpuIdle ? ", idle states prevented" : "") + "; Poisson arrivals; " + seconds
-                + " s after " + warmup + " s of warm-up";
+        return NETWORK.description("") + sleepPreventer.description() + "; Poisson arrivals; " + seconds + " s after "
+                + warmup + " s of warm-up";
     }
 
     @Override
     void measure(final int round, final List<Contender> order) {
-        final CpuSleepPreventer spinners = new CpuSleepPreventer(noCpuIdle);
-        try {
-            for (final int rate : rates) {
-                final String row = rate + " requests a second from each node";
-                order.forEach(contender -> add(row, contender, round, measure(contender, rate)));
-            }
-        } finally {
-            spinners.stop();
-        }
+        sleepPreventer.run(() -> rates.forEach(rate -> {
+            final String row = rate + " requests a second from each node";
+            order.forEach(contender -> add(row, contender, round, measure(contender, rate)));
+        }));
     }
 
     private Map<Metric, Double> measure(final Contender contender, final int rate) {

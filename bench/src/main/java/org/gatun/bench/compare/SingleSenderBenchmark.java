@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import org.gatun.test.engines.ProcessUsage;
 import org.gatun.test.hosts.BridgedNetwork;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -76,10 +77,8 @@ public final class SingleSenderBenchmark extends Comparison {
                     + "programs when both share all CPUs.")
     private boolean noRealTime;
 
-    @Option(
-            names = "--no-cpu-idle",
-            description = "Keep CPUs out of idle states by running a lowest-priority busy loop on each.")
-    private boolean noCpuIdle;
+    @Mixin
+    private CpuSleepPreventer sleepPreventer;
 
     private List<Workload> loads;
 
@@ -96,18 +95,13 @@ public final class SingleSenderBenchmark extends Comparison {
                 .toList();
         require(nodes >= 1 && !loads.isEmpty(), "nothing to measure with these --nodes, --loads and --states");
         return nodes + " nodes, " + (noRealTime ? "normal" : "real-time") + " priority"
-                + (noCpuIdle ? ", idle states prevented" : "") + "; "
+                + sleepPreventer.description() + "; "
                 + seconds + " s after " + warmup + " s of warm-up per load, a different sender in each round";
     }
 
     @Override
     void measure(final int round, final List<Contender> order) {
-        final CpuSleepPreventer spinners = new CpuSleepPreventer(noCpuIdle);
-        try {
-            order.forEach(contender -> measure(contender, round));
-        } finally {
-            spinners.stop();
-        }
+        sleepPreventer.run(() -> order.forEach(contender -> measure(contender, round)));
     }
 
     private void measure(final Contender contender, final int round) {
