@@ -149,6 +149,17 @@ final class Election {
         return start.voters().isCoveredBy(nodes()) && !start.voters().isFormerQuorum(witnesses);
     }
 
+    /**
+     * Returns whether the leader's exceptions need no confirmation. Either the application has chosen its state, or too
+     * few replicas have the same log and the policy never reports a loss.
+     */
+    boolean takesLeaderAsItIs(final Decision decision) {
+        final VoterSet voters = decision.start().voters();
+        return decision.outcome() == Outcome.RECOVER_FROM_SURVIVOR
+                || !voters.requiresMajority()
+                        && !voters.isQuorum(nodesWhere(member -> positions.get(member).isAt(decision.start())));
+    }
+
     /** Some replica in any majority has every committed entry. Only other nodes can have a quorum for another state. */
     private boolean canIgnoreSilentMembers(final LogPosition start) {
         final VoterSet voters = start.voters();

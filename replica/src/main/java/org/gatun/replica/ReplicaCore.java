@@ -747,8 +747,7 @@ final class ReplicaCore {
         if (epochState.decision.outcome() == Outcome.RECOVER_FROM_SNAPSHOT) {
             state.reset(choice.snapshot());
         }
-        if (epochState.decision.outcome() == Outcome.RECOVER_FROM_SURVIVOR) {
-            // The application has chosen this state as it is.
+        if (epochState.leader.equals(self) && election.takesLeaderAsItIs(epochState.decision)) {
             applier.confirm();
         }
         state.rebase(epochState.start.index());

@@ -33,7 +33,12 @@ class ReplicaStallTest {
     private long lastCommand;
 
     private void start(final int nodes, final boolean isDurable) {
-        group = new SimulatedGroup(new SplittableRandom(nodes), PartitionPolicy.majority(nodes));
+        start(PartitionPolicy.majority(nodes), isDurable);
+    }
+
+    private void start(final PartitionPolicy policy, final boolean isDurable) {
+        final int nodes = policy.voterCount();
+        group = new SimulatedGroup(new SplittableRandom(nodes), policy);
         group.setMaxBacklogBytes(MAX_BACKLOG_BYTES);
         if (isDurable) {
             group.setDurable();
@@ -77,6 +82,23 @@ class ReplicaStallTest {
             tick(1);
         }
         return ticks;
+    }
+
+    /** Commits a command that throws everywhere, while all state machines hang. */
+    private void commitException() {
+        group.running().forEach(process -> process.isApplierHung = true);
+        group.process(1).submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
+        stepAll();
+    }
+
+    /** Restarts processes, and connects all running ones. Their state machines no longer hang. */
+    private void restart(final Integer... nodes) {
+        for (final int node : nodes) {
+            group.kill(node);
+            group.start(node);
+        }
+        group.running().forEach(process -> process.isApplierHung = false);
+        separate();
     }
 
     private int leader(final int askedNode) {
@@ -263,16 +285,20 @@ class ReplicaStallTest {
     @Test
     void shouldLetTheApplicationDecideIfNoReplicaIsLeftToConfirmAnException() {
         start(2, false);
-        group.running().forEach(process -> process.isApplierHung = true);
-        group.process(2).submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
-        stepAll();
-        group.kill(2);
-        group.start(2);
-        group.process(1).isApplierHung = false;
-        separate();
+        commitException();
+        restart(2);
         tick(MAX_TICKS);
         assertEquals(Phase.STATE_LOST, group.process(2).core.status().phase());
         group.process(2).core.recover(null);
+        ticksToCommit(2);
+        assertEquals(List.of(1L, 2L), group.process(2).machine.log());
+    }
+
+    @Test
+    void shouldContinueWithoutAMajorityPolicyIfNoReplicaIsLeftToConfirmAnException() {
+        start(new PartitionPolicy(2, 4, PartitionPolicy.majority(4).mergePriority()), false);
+        commitException();
+        restart(2, 3, 4);
         ticksToCommit(2);
         assertEquals(List.of(1L, 2L), group.process(2).machine.log());
     }
