@@ -109,7 +109,8 @@ final class Election {
                 if (slow != null) {
                     return slow;
                 }
-                if (lacksWitnesses(start)) {
+                // The leader first tries an epoch, in which a replica with a shorter log may confirm it.
+                if (!start.has(LogPosition.COMMITTED) && lacksWitnesses(start)) {
                     return new Decision(Outcome.STATE_LOST, start, leader);
                 }
             }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -89,6 +90,15 @@ class ReplicaStallTest {
         group.running().forEach(process -> process.isApplierHung = true);
         group.process(1).submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
         stepAll();
+    }
+
+    /** Makes node 1, the leader, accept an entry that reaches no other node, and isolates it. */
+    private void lengthenLogOfNode1() {
+        group.process(1).submit(null);
+        group.runAlone(group.process(1));
+        group.setLossRate(1);
+        group.partition(Map.of(1, 1, 2, 2, 3, 3));
+        group.setLossRate(0);
     }
 
     /** Restarts processes, and connects all running ones. Their state machines no longer hang. */
@@ -299,6 +309,23 @@ class ReplicaStallTest {
         start(new PartitionPolicy(2, 4, PartitionPolicy.majority(4).mergePriority()), false);
         commitException();
         restart(2, 3, 4);
+        ticksToCommit(2);
+        assertEquals(List.of(1L, 2L), group.process(2).machine.log());
+    }
+
+    @Test
+    void shouldNotReportALossWhileAReplicaWithAShorterLogCanConfirmAnException() {
+        start(3, true);
+        commitException();
+        group.process(2).isApplierHung = false;
+        group.process(3).isApplierHung = false;
+        stepAll();
+        lengthenLogOfNode1();
+        group.kill(1);
+        group.start(1);
+        stepAll();
+        group.replaceDisk(3);
+        restart(3);
         ticksToCommit(2);
         assertEquals(List.of(1L, 2L), group.process(2).machine.log());
     }
