@@ -145,7 +145,8 @@ final class Election {
     private boolean lacksWitnesses(final LogPosition start) {
         final Set<Integer> witnesses = nodesWhere(member -> {
             final LogPosition position = positions.get(member);
-            return isSameState(position, start) && (position.isAt(start) || position.has(NO_SOURCE));
+            return isSameState(position, start)
+                    && (position.isAt(start) || position.has(LogPosition.STALLED | LogPosition.UNCONFIRMED));
         });
         return start.voters().isCoveredBy(nodes()) && !start.voters().isFormerQuorum(witnesses);
     }
@@ -158,7 +159,8 @@ final class Election {
         final VoterSet voters = decision.start().voters();
         return decision.outcome() == Outcome.RECOVER_FROM_SURVIVOR
                 || !voters.requiresMajority()
-                        && !voters.isQuorum(nodesWhere(member -> positions.get(member).isAt(decision.start())));
+                        && !voters.isQuorum(
+                                nodesWhere(member -> positions.get(member).isAt(decision.start())));
     }
 
     /** Some replica in any majority has every committed entry. Only other nodes can have a quorum for another state. */

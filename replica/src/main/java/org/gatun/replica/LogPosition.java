@@ -34,6 +34,8 @@ record LogPosition(
     static final int CANNOT_SNAPSHOT = 8;
     /** The replica's state machine has thrown, and its {@link DivergenceCheck} keeps it from passing its state on. */
     static final int UNCONFIRMED = 16;
+    /** The replica's state machine is stalled, so it may have commands left to apply. Implies CANNOT_SNAPSHOT. */
+    static final int STALLED = 32;
 
     /** Format version of all messages except PREPARE, and of a replica's directory. Increment it when they change. */
     private static final byte FORMAT = 4;

@@ -213,7 +213,7 @@ final class ReplicaCore {
                 state.length(),
                 flags
                         | (state.isPristine() ? LogPosition.PRISTINE : 0)
-                        | (applier.isStalled() ? LogPosition.CANNOT_SNAPSHOT : 0)
+                        | (applier.isStalled() ? LogPosition.STALLED | LogPosition.CANNOT_SNAPSHOT : 0)
                         | (applier.isConfirmed() ? 0 : LogPosition.UNCONFIRMED),
                 Election.nodesForNewState(policy),
                 voters);

@@ -331,6 +331,24 @@ class ReplicaStallTest {
     }
 
     @Test
+    void shouldNotExpectAConfirmationFromAReplicaBecauseItsSnapshotOnceFailed() {
+        start(3, false);
+        group.process(2).machine.setSnapshotFails(true);
+        group.kill(3);
+        group.start(3);
+        separate(1);
+        stepAll();
+        separate();
+        ticksToCommit(3);
+        separate(2);
+        ticksToCommit(3);
+        commitException();
+        restart(3);
+        tick(MAX_TICKS);
+        assertEquals(Phase.STATE_LOST, group.process(3).core.status().phase());
+    }
+
+    @Test
     void shouldKeepTheDiskSmall() {
         start(3, true);
         for (int i = 0; i < 500; i++) {
