@@ -252,6 +252,11 @@ final class ApplierQueue {
         host.send(allocate(FAILURE_CHECK, own, Long.BYTES).putLong(committed).flip());
     }
 
+    /** Returns the sender's committed index from the body of a FAILURE_CHECK, without consuming it. */
+    static long peekCommitted(final ByteBuffer check) {
+        return check.getLong(check.position() + Long.BYTES);
+    }
+
     /** Handles a FAILURE_CHECK or a FAILURE_REPORT, given this replica's position and committed index. */
     void onFailureMessage(
             final Member from,

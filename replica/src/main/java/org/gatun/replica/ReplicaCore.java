@@ -122,6 +122,8 @@ final class ReplicaCore {
 
     private long stateId;
     private Epoch epoch = Epoch.NONE;
+    /** An epoch that this replica could not join, but whose log begins with this replica's, or {@code null}. */
+    private Epoch continuation;
     /** The {@link LogPosition} flags, except for PRISTINE and the applier's state. */
     private int flags;
 
@@ -590,6 +592,10 @@ final class ReplicaCore {
         if (kind == PREPARE) {
             onPrepare(from, messageEpoch);
         } else if (kind == FAILURE_CHECK || kind == FAILURE_REPORT) {
+            if (kind == FAILURE_CHECK && messageEpoch.equals(continuation)) {
+                // The sender withholds its snapshot until others have applied what it has committed.
+                state.commit(ApplierQueue.peekCommitted(message));
+            }
             applier.onFailureMessage(from, kind, messageEpoch, message, position(), state.committed());
         } else if (election != null && messageEpoch.equals(election.epoch)) {
             if (kind == PROMISE) {
@@ -734,9 +740,16 @@ final class ReplicaCore {
             epochState.isPositionChecked = true;
             if (!needsSnapshot) {
                 startFromOwnState();
+            } else if (isPrefixOf(epochState.start)) {
+                continuation = epochState.epoch;
             }
         }
         return needsSnapshot;
+    }
+
+    private boolean isPrefixOf(final LogPosition other) {
+        return state.length() <= other.index()
+                && (other.epoch().equals(epoch) || other.epoch().equals(continuation));
     }
 
     private void startFromOwnState() {
@@ -760,6 +773,7 @@ final class ReplicaCore {
         stateId = epochState.start.stateId();
         voters = epochState.start.voters();
         epoch = acceptedIn;
+        continuation = null;
         clock.observe(epochState.start.index());
     }
 

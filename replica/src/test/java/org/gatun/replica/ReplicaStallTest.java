@@ -348,6 +348,20 @@ class ReplicaStallTest {
         assertEquals(Phase.STATE_LOST, group.process(3).core.status().phase());
     }
 
+    /** Node 2 has stored the command that throws, but not that it is committed. */
+    @Test
+    void shouldConfirmAnExceptionWhenABareMajorityRestartsWithLogsOfDifferentLengths() {
+        start(3, true);
+        group.kill(3);
+        separate();
+        stepAll();
+        commitException();
+        lengthenLogOfNode1();
+        restart(1, 2);
+        ticksToCommit(2);
+        assertEquals(List.of(1L, 2L), group.process(2).machine.log());
+    }
+
     @Test
     void shouldKeepTheDiskSmall() {
         start(3, true);
