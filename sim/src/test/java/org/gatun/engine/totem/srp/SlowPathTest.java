@@ -2,8 +2,8 @@ package org.gatun.engine.totem.srp;
 
 import static org.gatun.sim.cluster.ScriptedRing.MS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.IntStream;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
@@ -20,29 +20,45 @@ final class SlowPathTest {
         return cluster;
     }
 
-    /** The join timer ticks every 50 ms, and the longest interval is an eighth of the consensus timeout: 544 ms. */
+    /** Cuts off node 3, and returns the longest time between two joins of node 1 while it waits for that node. */
+    private static long longestJoinIntervalMs(final ScriptedRing cluster) {
+        cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+        cluster.runUntil("a gather", 6000, all -> all.node(1).ring.state() == RingState.GATHER);
+        final int from = cluster.wire.size();
+        cluster.runUntil("a ring of two", 15_000, all -> all.node(1).operational(1, 2));
+        final long[] sentNs = cluster.sent(from, TotemHeader.JOIN).stream()
+                .filter(sent -> sent.from() == 1)
+                .mapToLong(ScriptedRing.Sent::timeNs)
+                .toArray();
+        final long longestNs = IntStream.range(1, sentNs.length)
+                .mapToLong(i -> sentNs[i] - sentNs[i - 1])
+                .max()
+                .orElseThrow();
+        return Math.round((double) longestNs / MS);
+    }
+
+    /** The join timer ticks every 50 ms. A path is slow above 136 ms, and the longest interval is 544 ms. */
     @ParameterizedTest
-    @CsvSource({"true, 0, 50", "true, 20, 50", "true, 90, 200", "true, 400, 550", "false, 400, 50"})
-    void shouldRepeatAJoinOncePerRoundTripOnlyUnderLinkStateRules(
+    @CsvSource({"true, 0, 50", "true, 60, 50", "true, 90, 200", "true, 400, 550", "false, 400, 50"})
+    void shouldRepeatAJoinOncePerRoundTripOnlyOnASlowPathUnderLinkStateRules(
             final boolean linkState, final int oneWayMs, final int intervalMs) {
         final ScriptedRing ring = new ScriptedRing(3, RingSettings.ofThreeNodes());
         try (ScriptedRing cluster = formed(linkState ? ring : ring.withoutLinkState())) {
             cluster.queueingNs = (to, bytes) -> oneWayMs * MS;
-            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
-            cluster.runUntil("a gather", 6000, all -> all.node(1).ring.state() == RingState.GATHER);
-            cluster.run(2000);
-            final int from = cluster.wire.size();
-            cluster.run(1200);
-            final long[] sentNs = cluster.sent(from, TotemHeader.JOIN).stream()
-                    .filter(sent -> sent.from() == 1)
-                    .mapToLong(ScriptedRing.Sent::timeNs)
-                    .toArray();
-            assertEquals(intervalMs, Math.round((double) (sentNs[1] - sentNs[0]) / MS));
-            cluster.runUntil("a ring of two", 10_000, all -> all.node(1).operational(1, 2));
+            assertEquals(intervalMs, longestJoinIntervalMs(cluster));
         }
     }
 
-    /** The last ring's rotation took less than a millisecond, which would allow ten copies before the first reply. */
+    @Test
+    void shouldNotTakeLateJoinsForASlowPath() {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            final int[] joins = new int[4];
+            cluster.queueingNs = (to, bytes) -> bytes[3] == TotemHeader.JOIN && joins[to.id]++ % 3 == 0 ? 400 * MS : 0;
+            assertEquals(50, longestJoinIntervalMs(cluster));
+        }
+    }
+
+    /** The last ring's rotation took less than a millisecond, which would allow eight copies before the first reply. */
     @Test
     void shouldNotRepeatTheCommitTokenWithinTheRoundTrip() {
         try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
@@ -53,7 +69,7 @@ final class SlowPathTest {
             final long copies = cluster.sent(from, TotemHeader.COMMIT_TOKEN).stream()
                     .filter(sent -> sent.from() == 1 && sent.commitToken().index == 1)
                     .count();
-            assertTrue(copies <= 2, () -> copies + " copies");
+            assertEquals(1, copies);
         }
     }
 

@@ -141,7 +141,7 @@ public final class Membership {
         proposal.restartConsensus();
         ring.enter(RingState.GATHER, reason);
         ring.lossRecovery.stop();
-        if (usesLinkState()) {
+        if (usesLinkState() && ring.joinRoundTrips.slowPathNs(nowNs) == 0) {
             ring.lossRecovery.startGather(nowNs);
         }
     }
@@ -218,7 +218,7 @@ public final class Membership {
                 ring.network.onJoinAwaited(procList.get(i));
             }
         }
-        if (!usesLinkState() || nowNs - lastJoinNs >= ring.joinRoundTrips.longestNs(nowNs)) {
+        if (!usesLinkState() || nowNs - lastJoinNs >= ring.joinRoundTrips.slowPathNs(nowNs)) {
             sendJoin(nowNs);
         }
         ring.timers.arm(RingTimers.JOIN, ring.parameters().join(), nowNs);

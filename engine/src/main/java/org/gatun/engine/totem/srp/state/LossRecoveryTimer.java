@@ -16,7 +16,7 @@ import org.gatun.engine.totem.ProtocolExtension;
  *  any      expiry                                         unchanged; the timeout doubles
  * </pre>
  *
- * Confined to the ring thread; does not allocate while the ring is operational.
+ * Confined to the ring thread; does not allocate.
  */
 public final class LossRecoveryTimer {
     private enum State {
@@ -130,9 +130,7 @@ public final class LossRecoveryTimer {
     }
 
     private void arm(final long nowNs) {
-        // The estimate is that of the last ring until the next one is installed.
-        final long floorNs = ring.state() == RingState.OPERATIONAL ? 0 : ring.joinRoundTrips.longestNs(nowNs);
-        final long timeoutNs = Math.max(estimator.probeTimeoutNs(), floorNs) << expiries;
+        final long timeoutNs = estimator.probeTimeoutNs() << expiries;
         final int fixedMs = ring.state() == RingState.GATHER
                 ? ring.parameters().join()
                 : ring.parameters().tokenRetransmit();
