@@ -45,6 +45,7 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
  *  gather       gather       consensus timeout; new information in a join; link state change
  *  gather       commit       representative: agreement; others: commit token for the same candidates
  *  any          commit       representative: a join completes the agreement (outside gather practically never)
+ *  commit       commit       a later commit token for the same candidates
  *  commit       recovery     commit token complete
  *  commit       gather       token lost; join of a member of the new ring; link state change
  *  recovery     operational  two rotations after all recovery messages were received everywhere

@@ -49,6 +49,23 @@ final class SlowPathTest {
         }
     }
 
+    /** Node 3 has left, and so sends no join that could replace its slow samples. */
+    @Test
+    void shouldRecoverALostCommitTokenAtOnceWhenThePathIsFastAgain() {
+        try (ScriptedRing cluster = new ScriptedRing(4, RingSettings.ofThreeNodes())) {
+            cluster.form(1, 2, 3, 4);
+            cluster.queueingNs = (to, bytes) -> bytes[3] == TotemHeader.JOIN ? 200 * MS : 0;
+            cluster.loss = hop -> hop.from() == 4 || hop.to().id == 4;
+            cluster.runUntil("a ring of three", 15_000, all -> all.node(1).operational(1, 2, 3));
+            cluster.queueingNs = (to, bytes) -> 0;
+            cluster.run(500);
+            final int[] commitTokens = {0};
+            cluster.loss = cluster.loss.or(hop -> hop.type() == TotemHeader.COMMIT_TOKEN && commitTokens[0]++ == 0);
+            cluster.node(3).leave();
+            cluster.runUntil("a ring of two", 100, all -> all.node(1).operational(1, 2));
+        }
+    }
+
     @Test
     void shouldNotTakeLateJoinsForASlowPath() {
         try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {

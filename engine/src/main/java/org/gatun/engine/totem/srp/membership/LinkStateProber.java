@@ -143,10 +143,8 @@ final class LinkStateProber {
         relayed.removeIf(other -> !isMissedByAny(other.origin(), receivers));
         final boolean changed = !own.hasSameContent(sent)
                 || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
-        // A congested port changes the link state all the time, so on a slow path changes wait for the period.
-        final boolean isDue = untilNextProbeNs(nowNs) <= 0 || changed && ring.joinRoundTrips.slowPathNs(nowNs) == 0;
         // Under back pressure a probe would only lengthen the queue.
-        if (isDue && !ring.transport.isBackPressured()) {
+        if ((changed || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isBackPressured()) {
             send(own, relayed, nowNs);
         }
         changedOrigins.clear();

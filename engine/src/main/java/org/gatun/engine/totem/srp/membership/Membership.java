@@ -501,6 +501,7 @@ public final class Membership {
         recovery.enterOperational(leaving);
         capabilities = ring.capabilities();
         detector.onInstall();
+        ring.joinRoundTrips.onInstall();
         deadline.onInstall(nowNs);
         filter.onInstall();
         mergeBackoff.onInstall(nowNs);

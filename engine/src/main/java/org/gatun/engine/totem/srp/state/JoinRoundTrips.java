@@ -7,7 +7,7 @@ import org.gatun.engine.totem.srp.wire.JoinMessage;
 /**
  * Detects a slow path between the nodes of a gather, from the timestamps in their joins. At C corosync's fixed rate,
  * joins and probes fill the queue of a slow port, which delays or drops the commit token and so prolongs the gather. On
- * such a path, they are not repeated before a reply can have arrived.
+ * such a path, joins and commit tokens are not repeated before a reply can have arrived.
  *
  * <p>The <em>transit time</em> of a join is the receiver's clock at its arrival, less its timestamp. Each join reports
  * the transit time from every other node. The offset between two clocks cancels in the sum of both directions, as in
@@ -71,6 +71,11 @@ public final class JoinRoundTrips {
             peer.outboundMs = join.transitMs(ring.myId);
             peer.arrivalNs = nowNs;
         }
+    }
+
+    /** Forgets all samples, so that a path that has recovered does not slow down the next gather. */
+    public void onInstall() {
+        peers.clear();
     }
 
     /** Returns the transit time to report for a node, or {@link JoinMessage#NO_TRANSIT} if it is not known. */
