@@ -114,7 +114,10 @@ class KnetLinksTest {
                                     .output())
                             .filter(text -> !text.matches(finding)),
                     cluster::diagnosis);
-            assertTrue(engine.log().stream().anyMatch(line -> line.matches(finding)), () -> engine.lastLogLines(20));
+            // The log has only the first measurement, and losses before its first reply have no direction.
+            final String logged =
+                    finding + "|.*Link 0 to node 2 is degraded: .*\\(direction unknown\\).*Sending on link 1";
+            assertTrue(engine.log().stream().anyMatch(line -> line.matches(logged)), () -> engine.lastLogLines(20));
         }
     }
 
