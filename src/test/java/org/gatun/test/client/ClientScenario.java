@@ -28,6 +28,7 @@ final class ClientScenario {
     static final String GROUP = "client-path";
 
     private static final int MESSAGES = 500;
+    private static final long IDLE_NS = 200_000_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final MemorySegment message = Arena.ofAuto().allocate(64);
@@ -96,6 +97,10 @@ final class ClientScenario {
                 while (gatun.poll(Duration.ZERO) == 0) {
                     Thread.yield();
                 }
+            }
+            // While no message arrives, the client checks whether the engine has crashed.
+            for (final long startNs = System.nanoTime(); System.nanoTime() - startNs < IDLE_NS; ) {
+                gatun.poll(Duration.ZERO);
             }
             least = Math.min(least, (threads.getCurrentThreadAllocatedBytes() - before) / MESSAGES);
         }

@@ -154,13 +154,16 @@ public final class FileSyscalls {
 
     /**
      * Calls {@code poll(2)}. The size of the segment determines {@code nfds}. Blocks for up to {@code timeoutMs}, or
-     * indefinitely if that is -1.
+     * indefinitely if that is -1. Does not allocate if it is 0.
      *
      * @return the number of descriptors with events, 0 on timeout, or -EINTR
      */
     public static int poll(final MemorySegment descriptors, final int timeoutMs) {
         final long count = descriptors.byteSize() / LinuxAbi.SIZEOF_POLLFD;
-        return Libc.result((int) POLL.call(Libc.address(descriptors), count, timeoutMs), descriptors);
+        final long address = Libc.address(descriptors);
+        final long rc =
+                timeoutMs == 0 ? POLL.callRepeatable(address, count, 0, 0) : POLL.call(address, count, timeoutMs);
+        return Libc.result((int) rc, descriptors);
     }
 
     /**
