@@ -1,25 +1,20 @@
 package org.gatun.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.gatun.replica.ReplicaMessages.FAILURE_CHECK;
-import static org.gatun.replica.ReplicaMessages.FAILURE_REPORT;
 
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.gatun.GatunException;
-import org.gatun.Member;
 import org.gatun.StateMachine;
 import org.gatun.ipc.api.CsError;
 import org.gatun.replica.DeduplicationTable.Result;
@@ -32,7 +27,7 @@ import org.gatun.replica.DivergenceCheck.Mark;
  */
 final class ApplierQueue {
     /** A committed entry, with the pending submission that it belongs to, or {@code null}. */
-    private record Committed(long index, LogEntry entry, SubmittedCommand submission) {}
+    private record Committed(LogPrefix prefix, LogEntry entry, SubmittedCommand submission) {}
 
     /** An output that is valid once the failures up to {@code lastFailure} are confirmed. */
     private record Output(long lastFailure, Runnable release, BooleanSupplier isObsolete, Runnable discard) {}
@@ -46,15 +41,17 @@ final class ApplierQueue {
     private final ReplicaHost host;
     private final SubmissionTracker submissions;
     private final Path temporaryDirectory;
-    /** Called when a state that was confirmed has had a failure. */
+    /** Called when there is a new failure, and the one of the previous call is confirmed. */
     private final Runnable onUnconfirmed;
 
     private final Deque<Output> withheld = new ArrayDeque<>();
     private DivergenceCheck divergence = new DivergenceCheck(Mark.NONE);
-    /** The index of the last entry that has been applied. */
-    private long applied;
+    /** The entries that have been applied. */
+    private LogPrefix applied = LogPrefix.EMPTY;
 
     private Mark confirmed = Mark.NONE;
+    /** The index of the failure for which {@link #onUnconfirmed} was last called. */
+    private long checked;
 
     private List<Committed> batch = new ArrayList<>();
     private long backlogEntries;
@@ -76,9 +73,9 @@ final class ApplierQueue {
         this.onUnconfirmed = onUnconfirmed;
     }
 
-    /** Queues a committed entry. Call {@link #flush} before any other method. */
-    void add(final long index, final LogEntry entry) {
-        batch.add(new Committed(index, entry, submissions.find(entry)));
+    /** Queues the last entry of a committed prefix. Call {@link #flush} before any other method. */
+    void add(final LogPrefix prefix, final LogEntry entry) {
+        batch.add(new Committed(prefix, entry, submissions.find(entry)));
         backlogEntries++;
         backlogBytes += entry.footprint();
         if (batch.size() == MAX_BATCH) {
@@ -98,17 +95,17 @@ final class ApplierQueue {
     private void apply(final List<Committed> entries) {
         final List<Runnable> effects = new ArrayList<>();
         for (final Committed one : entries) {
-            final Throwable thrown = applier.apply(one.index, one.entry);
+            final Throwable thrown = applier.apply(one.prefix.index(), one.entry);
             if (thrown != null) {
-                final Failures failures = applier.failures();
-                effects.add(() -> divergence.onFailure(one.index, failures));
+                final Mark failure = new Mark(one.prefix, applier.failures());
+                effects.add(() -> divergence.onFailure(failure));
             }
             if (one.submission != null) {
                 addCompletion(one.submission, thrown, effects);
             }
         }
         host.update(() -> {
-            applied = entries.getLast().index;
+            applied = entries.getLast().prefix;
             backlogEntries -= entries.size();
             entries.forEach(one -> backlogBytes -= one.entry.footprint());
             publish(effects);
@@ -134,13 +131,13 @@ final class ApplierQueue {
     }
 
     private void publish(final List<Runnable> effects) {
-        final boolean wasConfirmed = isConfirmed();
         effects.forEach(Runnable::run);
         while (!withheld.isEmpty() && divergence.isConfirmed(withheld.peek().lastFailure)) {
             withheld.poll().release.run();
         }
         if (!isConfirmed()) {
-            if (wasConfirmed) {
+            if (divergence.isConfirmed(checked)) {
+                checked = divergence.lastFailure();
                 onUnconfirmed.run();
             }
         } else if (!isRestoring()) {
@@ -161,7 +158,7 @@ final class ApplierQueue {
             final Mark start = restore(snapshot);
             final List<Runnable> effects = new ArrayList<>();
             candidates.forEach(submission -> addCompletion(submission, null, effects));
-            onRestored(start.index(), new DivergenceCheck(start), effects);
+            onRestored(start.prefix(), new DivergenceCheck(start), effects);
         });
     }
 
@@ -169,22 +166,23 @@ final class ApplierQueue {
     private Mark restore(final Snapshot snapshot) {
         try (snapshot) {
             final InputStream in = snapshot.open();
-            final long index = LogTail.read(in).committed();
+            final LogPrefix prefix = LogTail.read(in).committed();
             applier.restore(in);
-            return new Mark(index, applier.failures());
+            return new Mark(prefix, applier.failures());
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Part of a task. */
-    private void onRestored(final long index, final DivergenceCheck check, final List<Runnable> effects) {
+    private void onRestored(final LogPrefix prefix, final DivergenceCheck check, final List<Runnable> effects) {
         host.update(() -> {
             pendingRestores--;
             withheld.forEach(output -> output.discard.run());
             withheld.clear();
-            applied = index;
+            applied = prefix;
             divergence = check;
+            checked = 0;
             publish(effects);
         });
     }
@@ -199,17 +197,19 @@ final class ApplierQueue {
                 final Mark start = stored.snapshot() == null ? Mark.NONE : restore(stored.snapshot());
                 final DivergenceCheck check = new DivergenceCheck(start);
                 final DataInputStream in = new DataInputStream(log.open());
-                long index = start.index();
+                LogPrefix prefix = start.prefix();
                 for (long i = 0; i < stored.header().committedEntries(); i++) {
-                    index = in.readLong();
-                    if (applier.apply(index, LogEntry.read(in)) != null) {
-                        check.onFailure(index, applier.failures());
+                    final long index = in.readLong();
+                    final LogEntry entry = LogEntry.read(in);
+                    prefix = new LogPrefix(index, entry.updateChecksum(prefix.checksum()));
+                    if (applier.apply(index, entry) != null) {
+                        check.onFailure(new Mark(prefix, applier.failures()));
                     }
                     if (index == expected.index()) {
                         check.onReplayed(expected);
                     }
                 }
-                onRestored(index, check, List.of());
+                onRestored(prefix, check, List.of());
             } catch (final IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -247,58 +247,24 @@ final class ApplierQueue {
         });
     }
 
-    /** Asks all replicas for their {@link Failures}. This needs no epoch, which may be waiting for a local snapshot. */
-    void requestReports(final LogPosition own, final long committed) {
-        host.send(allocate(FAILURE_CHECK, own, Long.BYTES).putLong(committed).flip());
-    }
-
-    /** Returns the sender's committed index from the body of a FAILURE_CHECK, without consuming it. */
-    static long peekCommitted(final ByteBuffer check) {
-        return check.getLong(check.position() + Long.BYTES);
-    }
-
-    /** Handles a FAILURE_CHECK or a FAILURE_REPORT, given this replica's position and committed index. */
-    void onFailureMessage(
-            final Member from,
-            final byte kind,
-            final Epoch epoch,
-            final ByteBuffer message,
-            final LogPosition own,
-            final long committed) {
-        // Without a majority, the same index of a state may hold other commands in another epoch.
-        if (message.getLong() != own.stateId() || !own.voters().requiresMajority() && !epoch.equals(own.epoch())) {
-            return;
-        }
-        if (kind == FAILURE_REPORT) {
-            final Mark report = Mark.get(message);
-            if (report.index() <= committed) {
-                withDivergenceCheck(check -> check.onReport(from, report, own.voters()));
-            }
-            return;
-        }
-        final long index = Math.min(message.getLong(), committed);
-        final ByteBuffer report = allocate(FAILURE_REPORT, own, Mark.LENGTH);
-        withDivergenceCheck(check -> Optional.ofNullable(check.markAt(index))
-                .ifPresent(mark -> host.send(mark.put(report).flip())));
-    }
-
-    private static ByteBuffer allocate(final byte kind, final LogPosition own, final int length) {
-        return ReplicaMessages.allocate(kind, own.epoch(), Long.BYTES + length).putLong(own.stateId());
-    }
-
     /** Accepts all failures, including those of the queued work, without a quorum. */
     void confirm() {
         withDivergenceCheck(DivergenceCheck::confirm);
     }
 
     /** Passes the check to an action, as an event, once the queued work is done. */
-    private void withDivergenceCheck(final Consumer<DivergenceCheck> action) {
+    void withDivergenceCheck(final Consumer<DivergenceCheck> action) {
         host.runOnApplier(() -> host.update(() -> publish(List.of(() -> action.accept(divergence)))));
     }
 
     /** Returns whether all exceptions of the state machine are known to be deterministic. */
     boolean isConfirmed() {
         return divergence.isConfirmed(divergence.lastFailure());
+    }
+
+    /** Returns the entries up to the last one that has thrown. Valid unless the state {@link #isConfirmed}. */
+    LogPrefix lastFailure() {
+        return divergence.last().prefix();
     }
 
     /** Returns the latest state that is known to be confirmed. */

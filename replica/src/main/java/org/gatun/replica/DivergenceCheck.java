@@ -17,17 +17,21 @@ import org.gatun.Member;
  * replica that threw neither returns results nor passes its state on.
  */
 final class DivergenceCheck {
-    /** The failures of a state up to and including an index. */
-    record Mark(long index, Failures failures) {
-        static final Mark NONE = new Mark(0, Failures.NONE);
-        static final int LENGTH = 3 * Long.BYTES;
+    /** The failures of a state up to the end of a prefix. */
+    record Mark(LogPrefix prefix, Failures failures) {
+        static final Mark NONE = new Mark(LogPrefix.EMPTY, Failures.NONE);
+        static final int LENGTH = LogPrefix.LENGTH + Failures.LENGTH;
 
         static Mark get(final ByteBuffer buffer) {
-            return new Mark(buffer.getLong(), new Failures(buffer.getLong(), buffer.getLong()));
+            return new Mark(LogPrefix.get(buffer), Failures.get(buffer));
         }
 
         ByteBuffer put(final ByteBuffer buffer) {
-            return buffer.putLong(index).putLong(failures.count()).putLong(failures.checksum());
+            return failures.put(prefix.put(buffer));
+        }
+
+        long index() {
+            return prefix.index();
         }
     }
 
@@ -35,7 +39,7 @@ final class DivergenceCheck {
     private static final int MAX_HISTORY = 1024;
 
     /** The local failures from each index onwards. */
-    private final TreeMap<Long, Failures> history = new TreeMap<>();
+    private final TreeMap<Long, Mark> history = new TreeMap<>();
     /** The index up to which each member has had the same failures. */
     private final Map<Member, Long> agreed = new HashMap<>();
 
@@ -43,14 +47,14 @@ final class DivergenceCheck {
 
     /** Creates a check for a state that is confirmed up to the mark. */
     DivergenceCheck(final Mark start) {
-        history.put(start.index, start.failures);
-        confirmed = start.index;
+        history.put(start.index(), start);
+        confirmed = start.index();
     }
 
-    /** Returns the local failures up to an index that has been applied, or {@code null} if they are forgotten. */
-    Mark markAt(final long index) {
-        final Map.Entry<Long, Failures> entry = history.floorEntry(index);
-        return entry == null ? null : new Mark(index, entry.getValue());
+    /** Returns the local failures up to a prefix that has been applied, or the oldest known if those are forgotten. */
+    Mark markAt(final LogPrefix prefix) {
+        final Map.Entry<Long, Mark> entry = history.floorEntry(prefix.index());
+        return entry == null ? history.firstEntry().getValue() : new Mark(prefix, entry.getValue().failures);
     }
 
     /**
@@ -62,22 +66,27 @@ final class DivergenceCheck {
         if (!before.failures.equals(failures())) {
             throw new IllegalStateException("the state machine is not deterministic: it threw for "
                     + failures().count()
-                    + " commands up to index " + before.index + ", and for " + before.failures.count()
+                    + " commands up to index " + before.index() + ", and for " + before.failures.count()
                     + " before the restart. Start the former release, or this replica alone with an empty directory");
         }
-        confirmed = before.index;
+        confirmed = before.index();
     }
 
-    /** Records that the command with this index has thrown, and the failures up to and including it. */
-    void onFailure(final long index, final Failures failures) {
-        history.put(index, failures);
+    /** Records that the last command of the mark has thrown. */
+    void onFailure(final Mark mark) {
+        history.put(mark.index(), mark);
         if (history.size() > MAX_HISTORY) {
             history.pollFirstEntry();
         }
     }
 
-    Failures failures() {
+    /** Returns the mark of the last failure, or of the start if there has been none since. */
+    Mark last() {
         return history.lastEntry().getValue();
+    }
+
+    Failures failures() {
+        return last().failures;
     }
 
     /** Returns the index that must be confirmed before the current state is trusted, or 0. */
@@ -97,16 +106,22 @@ final class DivergenceCheck {
     /**
      * Handles a member's failures up to an index that the local state machine has reached.
      *
+     * @return false if the sender has diverged, so that its report is no evidence
      * @throws IllegalStateException if that member has applied a command for which the local state machine threw
      */
-    void onReport(final Member from, final Mark report, final VoterSet voters) {
-        final long index = report.index;
+    boolean onReport(final Member from, final Mark report, final VoterSet voters) {
+
+        final long index = report.index();
         final Failures theirs = report.failures;
-        final Map.Entry<Long, Failures> own = history.floorEntry(index);
-        if (own == null || theirs.count() > own.getValue().count()) {
-            return;
+        final Map.Entry<Long, Mark> own = history.floorEntry(index);
+        if (own != null && theirs.count() > own.getValue().failures.count()) {
+            // The sender stops when its own check is answered.
+            return false;
         }
-        if (!theirs.equals(own.getValue())) {
+        if (own == null) {
+            return true;
+        }
+        if (!theirs.equals(own.getValue().failures)) {
             throw new IllegalStateException(
                     "the state machine is not deterministic: it threw for a command at or before" + " index "
                             + own.getKey() + " that the replica " + from + " has applied");
@@ -118,6 +133,7 @@ final class DivergenceCheck {
             }
         }
         agreed.values().removeIf(this::isConfirmed);
+        return true;
     }
 
     private Set<Integer> nodesThatAgreeUpTo(final long index) {

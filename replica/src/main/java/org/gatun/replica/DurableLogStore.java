@@ -30,25 +30,25 @@ final class DurableLogStore implements LogStore {
     /**
      * What a replica keeps besides its log.
      *
-     * @param committed an index up to which the entries are known to be committed
-     * @param committedEntries the number of stored entries up to that index, whose indexes may have gaps
+     * @param committed the entries that are known to be committed
+     * @param committedEntries the number of those that are stored, whose indexes may have gaps
      * @param confirmed what a replay must arrive at
      */
-    record Header(int nodeId, long committed, long committedEntries, Mark confirmed, LogPosition position) {
+    record Header(int nodeId, LogPrefix committed, long committedEntries, Mark confirmed, LogPosition position) {
         private static Header get(final ByteBuffer buffer) {
             final LogPosition position = LogPosition.get(buffer);
             return position == null
                     ? null
-                    : new Header(buffer.getInt(), buffer.getLong(), buffer.getLong(), Mark.get(buffer), position);
+                    : new Header(buffer.getInt(), LogPrefix.get(buffer), buffer.getLong(), Mark.get(buffer), position);
         }
 
         private int length() {
-            return position.length() + Integer.BYTES + 2 * Long.BYTES + Mark.LENGTH;
+            return position.length() + Integer.BYTES + LogPrefix.LENGTH + Long.BYTES + Mark.LENGTH;
         }
 
         private ByteBuffer put(final ByteBuffer buffer) {
             return confirmed.put(
-                    position.put(buffer).putInt(nodeId).putLong(committed).putLong(committedEntries));
+                    committed.put(position.put(buffer).putInt(nodeId)).putLong(committedEntries));
         }
     }
 
@@ -147,10 +147,10 @@ final class DurableLogStore implements LogStore {
         }
         latestSnapshotBytes = snapshotBytes;
         scheduleCompaction();
-        final byte[] firstUncommitted = key(LOG, stored.committed + 1);
+        final byte[] firstUncommitted = key(LOG, stored.committed.index() + 1);
         final List<LogEntry> uncommitted = new ArrayList<>();
         store.scan(firstUncommitted, end(LOG), (key, bytes) -> uncommitted.add(LogEntry.get(ByteBuffer.wrap(bytes))));
-        requireCount("uncommitted entries", uncommitted.size(), stored.position.index() - stored.committed);
+        requireCount("uncommitted entries", uncommitted.size(), stored.position.index() - stored.committed.index());
         try (Snapshot entries = Snapshot.of(
                 temporaryDirectory,
                 out -> copyEntries(firstUncommitted, stored.committedEntries, new DataOutputStream(out)))) {

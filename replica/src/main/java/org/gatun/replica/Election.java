@@ -32,7 +32,7 @@ import org.gatun.replica.Decision.Outcome;
  * </pre>
  *
  * A replica that cannot send a snapshot leads only if the others could not continue without its state. If it is
- * {@linkplain LogPosition#UNCONFIRMED unconfirmed}, and too few replicas are left to confirm it, the state is lost.
+ * {@linkplain LogPosition#UNCONFIRMABLE unconfirmable}, the state is then lost.
  *
  * <p>A policy without a majority gives up commands at each merge anyway, so it never has the outcome STATE_LOST.
  */
@@ -104,15 +104,13 @@ final class Election {
             if (other != null || !isComplete) {
                 return other;
             }
-            if (start.has(LogPosition.UNCONFIRMED)) {
-                final Decision slow = continueWithout(LogPosition.UNCONFIRMED, start, wanted);
-                if (slow != null) {
-                    return slow;
-                }
-                // The leader first tries an epoch, in which a replica with a shorter log may confirm it.
-                if (!start.has(LogPosition.COMMITTED) && lacksWitnesses(start)) {
-                    return new Decision(Outcome.STATE_LOST, start, leader);
-                }
+            final Decision slow =
+                    start.has(LogPosition.UNCONFIRMED) ? continueWithout(LogPosition.UNCONFIRMED, start, wanted) : null;
+            if (slow != null) {
+                return slow;
+            }
+            if (start.has(LogPosition.UNCONFIRMABLE)) {
+                return new Decision(Outcome.STATE_LOST, start, leader);
             }
         }
         if (!isComplete && (outcome != Outcome.CONTINUE || wanted != null || !canIgnoreSilentMembers(start))) {
@@ -139,16 +137,6 @@ final class Election {
         return decision != null && decision.outcome() == Outcome.CONTINUE && isSameState(decision.start(), start)
                 ? decision
                 : null;
-    }
-
-    /** Returns whether all voters are present, but too few have applied the leader's commands or could. */
-    private boolean lacksWitnesses(final LogPosition start) {
-        final Set<Integer> witnesses = nodesWhere(member -> {
-            final LogPosition position = positions.get(member);
-            return isSameState(position, start)
-                    && (position.isAt(start) || position.has(LogPosition.STALLED | LogPosition.UNCONFIRMED));
-        });
-        return start.voters().isCoveredBy(nodes()) && !start.voters().isFormerQuorum(witnesses);
     }
 
     /**
@@ -277,7 +265,7 @@ final class Election {
         if (rival(start).isPresent()) {
             return "partitions with states of different identities have merged";
         }
-        if (isLost && start.has(LogPosition.UNCONFIRMED)) {
+        if (isLost && start.has(LogPosition.UNCONFIRMABLE)) {
             return "apply threw an exception at " + decision.leader()
                     + ", and the replicas that could confirm it have restarted";
         }

@@ -1,5 +1,7 @@
 package org.gatun.replica;
 
+import java.nio.ByteBuffer;
+
 /**
  * A summary of the commands for which a state machine has thrown an exception. It is part of the replicated state.
  *
@@ -7,9 +9,18 @@ package org.gatun.replica;
  */
 record Failures(long count, long checksum) {
     static final Failures NONE = new Failures(0, 0);
+    static final int LENGTH = 2 * Long.BYTES;
+
+    static Failures get(final ByteBuffer buffer) {
+        return new Failures(buffer.getLong(), buffer.getLong());
+    }
+
+    ByteBuffer put(final ByteBuffer buffer) {
+        return buffer.putLong(count).putLong(checksum);
+    }
 
     /** Returns the summary after one more command has failed. */
     Failures plus(final long index) {
-        return new Failures(count + 1, Long.rotateLeft((checksum ^ index) * 0x9E3779B97F4A7C15L, 29));
+        return new Failures(count + 1, LogEntry.mix(checksum, index));
     }
 }

@@ -53,8 +53,13 @@ record LogEntry(long replica, long number, long firstPending, byte[] command) {
         return new LogEntry(replica, number, firstPending, isCommand ? command : null);
     }
 
-    /** Returns the running checksum of a log after this entry has been appended. */
+    /** Returns the running checksum of a log after this entry. The header determines the command, so it suffices. */
     long updateChecksum(final long checksum) {
-        return Long.rotateLeft((checksum ^ replica) * 0x9E3779B97F4A7C15L + number, 29);
+        return mix(mix(mix(checksum, replica), command == null ? -number : number), firstPending);
+    }
+
+    /** Adds a value to a running checksum, by Fibonacci hashing. */
+    static long mix(final long checksum, final long value) {
+        return Long.rotateLeft((checksum ^ value) * 0x9E3779B97F4A7C15L, 29);
     }
 }

@@ -34,11 +34,11 @@ record LogPosition(
     static final int CANNOT_SNAPSHOT = 8;
     /** The replica's state machine has thrown, and its {@link DivergenceCheck} keeps it from passing its state on. */
     static final int UNCONFIRMED = 16;
-    /** The replica's state machine is stalled, so it may have commands left to apply. Implies CANNOT_SNAPSHOT. */
-    static final int STALLED = 32;
+    /** The replica is UNCONFIRMED, and all voters have answered its checks without confirming it. */
+    static final int UNCONFIRMABLE = 32;
 
     /** Format version of all messages except PREPARE, and of a replica's directory. Increment it when they change. */
-    private static final byte FORMAT = 4;
+    static final byte FORMAT = 5;
 
     /** Decodes a position. Returns {@code null} if it comes from a library version with another message format. */
     static LogPosition get(final ByteBuffer buffer) {

@@ -11,15 +11,15 @@ import java.util.List;
 /**
  * The beginning of a snapshot, which the protocol reads. The state of the {@link Applier} follows it.
  *
- * @param committed the index of the last entry that the state includes
- * @param uncommitted the accepted entries after that one
+ * @param committed the entries that the state includes
+ * @param uncommitted the accepted entries after those
  */
-record LogTail(long committed, List<LogEntry> uncommitted) {
-    static final LogTail EMPTY = new LogTail(0, List.of());
+record LogTail(LogPrefix committed, List<LogEntry> uncommitted) {
+    static final LogTail EMPTY = new LogTail(LogPrefix.EMPTY, List.of());
 
     static LogTail read(final InputStream in) throws IOException {
         final DataInputStream data = new DataInputStream(in);
-        final long committed = data.readLong();
+        final LogPrefix committed = new LogPrefix(data.readLong(), data.readLong());
         final List<LogEntry> uncommitted = new ArrayList<>();
         for (int i = data.readInt(); i > 0; i--) {
             uncommitted.add(LogEntry.read(data));
@@ -29,7 +29,8 @@ record LogTail(long committed, List<LogEntry> uncommitted) {
 
     void write(final OutputStream out) throws IOException {
         final DataOutputStream data = new DataOutputStream(out);
-        data.writeLong(committed);
+        data.writeLong(committed.index());
+        data.writeLong(committed.checksum());
         data.writeInt(uncommitted.size());
         for (final LogEntry entry : uncommitted) {
             data.writeInt(entry.length());

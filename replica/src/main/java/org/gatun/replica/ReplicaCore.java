@@ -117,13 +117,13 @@ final class ReplicaCore {
     private final ApplierQueue applier;
     private final LogStore store;
     private final ReplicatedLog state;
+    private final FailureReporter reporter;
     /** The node that the state belongs to, or 0 until it is known. */
     private int nodeId;
 
     private long stateId;
     private Epoch epoch = Epoch.NONE;
-    /** An epoch that this replica could not join, but whose log begins with this replica's, or {@code null}. */
-    private Epoch continuation;
+
     /** The {@link LogPosition} flags, except for PRISTINE and the applier's state. */
     private int flags;
 
@@ -182,6 +182,7 @@ final class ReplicaCore {
                 ? LogStore.NONE
                 : new DurableLogStore(disk, host, this::header, random, settings.minLogBytes());
         state = new ReplicatedLog(applier, store);
+        reporter = new FailureReporter(host, state, applier);
     }
 
     private DurableLogStore.Header header() {
@@ -215,10 +216,18 @@ final class ReplicaCore {
                 state.length(),
                 flags
                         | (state.isPristine() ? LogPosition.PRISTINE : 0)
-                        | (applier.isStalled() ? LogPosition.STALLED | LogPosition.CANNOT_SNAPSHOT : 0)
-                        | (applier.isConfirmed() ? 0 : LogPosition.UNCONFIRMED),
+                        | (applier.isStalled() ? LogPosition.CANNOT_SNAPSHOT : 0)
+                        | (applier.isConfirmed() ? 0 : LogPosition.UNCONFIRMED)
+                        | (isUnconfirmable() ? LogPosition.UNCONFIRMABLE : 0),
                 Election.nodesForNewState(policy),
                 voters);
+    }
+
+    /** Returns whether all replicas on all voters have failed to confirm. A decided election shows who they are. */
+    private boolean isUnconfirmable() {
+        return epochState != null
+                && !applier.isConfirmed()
+                && voters.isCoveredBy(election.nodesWhere(member -> reporter.hasAnswered(member, stateId)));
     }
 
     SubmittedCommand submit(final SubmittedCommand submission) {
@@ -367,7 +376,7 @@ final class ReplicaCore {
                 phase,
                 description,
                 stateId,
-                state.committed() - applier.backlogEntries(),
+                state.committed().index() - applier.backlogEntries(),
                 hasEpoch() ? Optional.of(epochState.leader) : Optional.empty(),
                 voters.all());
     }
@@ -500,7 +509,9 @@ final class ReplicaCore {
         if (epochState != null && epochState.snapshotTicks >= 0) {
             epochState.snapshotTicks++;
         }
-        if (isAwaited()) {
+        if (isUnconfirmable() && epochState.leader.equals(self) && !epochState.start.has(LogPosition.UNCONFIRMABLE)) {
+            startElection();
+        } else if (isAwaited()) {
             send(KEEPALIVE);
         }
         if (!isWaiting()) {
@@ -560,8 +571,9 @@ final class ReplicaCore {
     }
 
     private void checkFailures() {
-        if (!applier.isConfirmed() && !members.isEmpty()) {
-            applier.requestReports(position(), state.committed());
+        // While a restore is queued, the last failure may belong to another state.
+        if (!applier.isConfirmed() && !applier.isRestoring() && !members.isEmpty()) {
+            reporter.ask(position());
         }
     }
 
@@ -592,11 +604,7 @@ final class ReplicaCore {
         if (kind == PREPARE) {
             onPrepare(from, messageEpoch);
         } else if (kind == FAILURE_CHECK || kind == FAILURE_REPORT) {
-            if (kind == FAILURE_CHECK && messageEpoch.equals(continuation)) {
-                // The sender withholds its snapshot until others have applied what it has committed.
-                state.commit(ApplierQueue.peekCommitted(message));
-            }
-            applier.onFailureMessage(from, kind, messageEpoch, message, position(), state.committed());
+            reporter.onMessage(from, kind, messageEpoch, message, position());
         } else if (election != null && messageEpoch.equals(election.epoch)) {
             if (kind == PROMISE) {
                 onPromise(from, LogPosition.get(message));
@@ -639,9 +647,9 @@ final class ReplicaCore {
     private void onPrepare(final Member from, final Epoch messageEpoch) {
         // An election that was restarted immediately because its number was too low does not extend the timeout.
         elections += election == null || epochState != null || election.idleTicks > 0 ? 1 : 0;
+        final LogPosition position = position();
         endEpoch();
         election = new Election(messageEpoch, from, members, policy);
-        final LogPosition position = position();
         promised = Math.max(promised, messageEpoch.number());
         store.sync(() -> host.send(position.put(ReplicaMessages.allocate(PROMISE, messageEpoch, position.length()))
                 .flip()));
@@ -740,16 +748,9 @@ final class ReplicaCore {
             epochState.isPositionChecked = true;
             if (!needsSnapshot) {
                 startFromOwnState();
-            } else if (isPrefixOf(epochState.start)) {
-                continuation = epochState.epoch;
             }
         }
         return needsSnapshot;
-    }
-
-    private boolean isPrefixOf(final LogPosition other) {
-        return state.length() <= other.index()
-                && (other.epoch().equals(epoch) || other.epoch().equals(continuation));
     }
 
     private void startFromOwnState() {
@@ -773,7 +774,7 @@ final class ReplicaCore {
         stateId = epochState.start.stateId();
         voters = epochState.start.voters();
         epoch = acceptedIn;
-        continuation = null;
+
         clock.observe(epochState.start.index());
     }
 
@@ -909,7 +910,8 @@ final class ReplicaCore {
 
     private void install(final Snapshot snapshot, final LogTail tail) {
         // The snapshot may already include entries of this epoch.
-        if (tail.committed() + tail.uncommitted().size() > epochState.start.index() + epochState.buffered.size()) {
+        if (tail.committed().index() + tail.uncommitted().size()
+                > epochState.start.index() + epochState.buffered.size()) {
             restartElection();
             return;
         }

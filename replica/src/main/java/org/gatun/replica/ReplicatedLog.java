@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -15,8 +16,8 @@ final class ReplicatedLog {
     private final ApplierQueue applier;
     private final LogStore store;
     private final Deque<LogEntry> accepted = new ArrayDeque<>();
-    /** The index of the last entry that has been passed to the state machine. */
-    private long committed;
+    /** The entries that have been passed to the state machine. */
+    private LogPrefix committed = LogPrefix.EMPTY;
 
     /** The number of entries that have been committed, and how many of them the stored snapshot includes. */
     private long commits;
@@ -60,13 +61,13 @@ final class ReplicatedLog {
         return commits - compactedCommits;
     }
 
-    long committed() {
+    LogPrefix committed() {
         return committed;
     }
 
     /** Returns the index of the last accepted entry. */
     long length() {
-        return committed + accepted.size();
+        return committed.index() + accepted.size();
     }
 
     /** Returns what a snapshot begins with if it is queued now. */
@@ -78,9 +79,9 @@ final class ReplicatedLog {
     void rebase(final long index) {
         if (index != length()) {
             final List<LogEntry> entries = List.copyOf(accepted);
-            store.truncateAfter(committed);
+            store.truncateAfter(committed.index());
             accepted.clear();
-            committed = index - entries.size();
+            committed = new LogPrefix(index - entries.size(), committed.checksum());
             accept(entries);
         }
     }
@@ -95,9 +96,10 @@ final class ReplicatedLog {
 
     /** Commits accepted entries up to the given index, or until none are left. */
     void commit(final long index) {
-        while (committed < index && !accepted.isEmpty()) {
+        while (committed.index() < index && !accepted.isEmpty()) {
             commits++;
-            applier.add(++committed, accepted.poll());
+            committed = committed.plus(accepted.peek());
+            applier.add(committed, accepted.poll());
         }
         applier.flush();
         if (store.takeCompactionRequest()) {
@@ -105,13 +107,30 @@ final class ReplicatedLog {
         }
     }
 
+    /**
+     * Commits the entries that another replica of this state has committed, provided that this log has all of them.
+     *
+     * @return true if they are committed here
+     */
+    boolean commitIfAccepted(final LogPrefix theirs) {
+        LogPrefix own = committed;
+        for (final Iterator<LogEntry> entries = accepted.iterator();
+                own.index() < theirs.index() && entries.hasNext(); ) {
+            own = own.plus(entries.next());
+        }
+        if (own.equals(theirs)) {
+            commit(theirs.index());
+        }
+        return theirs.index() <= committed.index();
+    }
+
     /** Replaces the stored log with a snapshot. After a failure, the log keeps growing until the next attempt. */
     private void compact() {
-        final long index = committed;
+        final long index = committed.index();
         final long includedCommits = commits;
         final long replacementsBefore = replacements;
         applier.snapshot(
-                new LogTail(index, List.of()),
+                new LogTail(committed, List.of()),
                 () -> false,
                 snapshot -> {
                     if (replacements == replacementsBefore) {
@@ -135,8 +154,8 @@ final class ReplicatedLog {
         compactedCommits = commits;
         replacements++;
         isPristine = false;
-        store.truncateAfter(tail.committed());
-        store.replaceUpTo(tail.committed(), snapshot.retain());
+        store.truncateAfter(tail.committed().index());
+        store.replaceUpTo(tail.committed().index(), snapshot.retain());
         applier.restore(snapshot.retain(), candidates);
         committed = tail.committed();
         accepted.clear();

@@ -18,6 +18,10 @@ final class RecordingStateMachine implements StateMachine {
     /** The command for which {@link #apply} throws. */
     long throwing = THROWING;
 
+    /** A command for which only this machine throws, or 0. */
+    long diverging;
+
+    private boolean hasDiverged;
     private boolean isUsed;
     private boolean snapshotFails;
 
@@ -28,6 +32,11 @@ final class RecordingStateMachine implements StateMachine {
     /** Returns whether this machine has applied a command or restored a snapshot. */
     boolean isUsed() {
         return isUsed;
+    }
+
+    /** Returns whether the state lacks the {@link #diverging} command. */
+    boolean hasDiverged() {
+        return hasDiverged;
     }
 
     /** Marks this machine as unused until it next applies a command or restores a snapshot. */
@@ -50,6 +59,10 @@ final class RecordingStateMachine implements StateMachine {
         if (command.getLong(0) == throwing) {
             throw new IllegalArgumentException("test");
         }
+        if (diverging != 0 && command.getLong(0) == diverging) {
+            hasDiverged = true;
+            throw new IllegalArgumentException("only here");
+        }
         log.add(command.getLong());
         return ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(log.size() - 1)
@@ -70,6 +83,7 @@ final class RecordingStateMachine implements StateMachine {
     @Override
     public void restore(final InputStream in) throws IOException {
         isUsed = true;
+        hasDiverged = false;
         log.clear();
         final ByteBuffer snapshot = ByteBuffer.wrap(in.readAllBytes());
         while (snapshot.hasRemaining()) {

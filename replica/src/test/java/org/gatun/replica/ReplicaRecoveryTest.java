@@ -22,6 +22,8 @@ import org.gatun.ReplicaStatus;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.replica.SimulatedGroup.Process;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Restarts any number of replicas and engines, fails snapshots, changes voters and recovers lost states, all under partitions. A
@@ -34,7 +36,9 @@ class ReplicaRecoveryTest {
     /** About ten entries, so that replicas with a hung state machine or disk withdraw. */
     private static final int MAX_BACKLOG_BYTES = 1500;
 
-    private static final int NODES = 5;
+    /** A survivor's uncommitted entries are renumbered to end at the id of the new state. Ids are much further apart. */
+    private static final int MAX_UNCOMMITTED = 200;
+
     private static final int STEPS = 4000;
     private static final int SETTLING_TICKS = 8 * ReplicaCore.TICKS_PER_STALL_BOUND;
     private static final int SETTLING_STEPS = 200_000;
@@ -56,6 +60,9 @@ class ReplicaRecoveryTest {
     private SimulatedGroup group;
     private long now;
     private boolean isDurable;
+    private int nodes = 5;
+    /** Whether a third of the commands throw everywhere, and a few only on node 1. */
+    private boolean throwsOften;
 
     @Test
     void shouldLoseCommandsOnlyWithTheIdentityOfTheState() throws IOException {
@@ -66,6 +73,16 @@ class ReplicaRecoveryTest {
     @Test
     void shouldNeverLoseADurableState() throws IOException {
         isDurable = true;
+        runAll();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,false", "3,true", "5,true"})
+    void shouldNeitherStallNorDivergeUnderFrequentExceptions(final int count, final boolean hasDisks)
+            throws IOException {
+        nodes = count;
+        isDurable = hasDisks;
+        throwsOften = true;
         runAll();
     }
 
@@ -84,7 +101,7 @@ class ReplicaRecoveryTest {
             voterChanges += voterSets.size() - 1;
             completed += results.size();
         }
-        assertTrue(voterChanges > SEEDS, "too few changes of voters: " + voterChanges);
+        assertTrue(voterChanges > (nodes == 3 ? SEEDS / 4 : SEEDS), "too few changes of voters: " + voterChanges);
         assertTrue(completed > 50 * SEEDS, "too few calls completed: " + completed);
         return newStates;
     }
@@ -97,19 +114,22 @@ class ReplicaRecoveryTest {
         stateIds.clear();
         voterSets.clear();
         random = new SplittableRandom(seed);
-        group = new SimulatedGroup(random, PartitionPolicy.majority(NODES));
+        group = new SimulatedGroup(random, PartitionPolicy.majority(nodes));
         group.afterDelivery(this::observe);
         group.setMaxBacklogBytes(MAX_BACKLOG_BYTES);
         if (isDurable) {
             group.setDurable();
         }
-        IntStream.rangeClosed(1, NODES).forEach(group::start);
+        IntStream.rangeClosed(1, nodes).forEach(group::start);
         partition(1);
         final int faultInterval = 40 << random.nextInt(4);
         for (int i = 0; i < STEPS; i++) {
-            final Process process = group.process(1 + random.nextInt(NODES));
+            final Process process = group.process(1 + random.nextInt(nodes));
             if (random.nextInt(15) == 0) {
                 call(process);
+            }
+            if (throwsOften && random.nextInt(30) == 0) {
+                process.submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
             }
             if (random.nextInt(faultInterval) == 0) {
                 injectFault(process);
@@ -142,15 +162,20 @@ class ReplicaRecoveryTest {
             }
             case 3, 4 -> {
                 for (int count = 1 + random.nextInt(3); count > 0; count--) {
-                    restart(1 + random.nextInt(NODES));
+                    restart(1 + random.nextInt(nodes));
                 }
                 partition(1 + random.nextInt(2));
             }
             case 5 -> process.machine.setSnapshotFails(random.nextInt(3) == 0);
-            default ->
-                process.core.requestVoters(VoterSet.majorityOf(random.ints(1 + random.nextInt(2 * NODES), 1, NODES + 1)
+            default -> {
+                final Set<Integer> voters = random.ints(1 + random.nextInt(2 * nodes), 1, nodes + 1)
                         .boxed()
-                        .collect(Collectors.toSet())));
+                        .collect(Collectors.toSet());
+                // A sole voter confirms its own exceptions.
+                if (!throwsOften || voters.size() > 1) {
+                    process.core.requestVoters(VoterSet.majorityOf(voters));
+                }
+            }
         }
     }
 
@@ -166,8 +191,15 @@ class ReplicaRecoveryTest {
             }
             case 4 -> {
                 if (isDurable) {
-                    IntStream.rangeClosed(1, NODES).forEach(this::restart);
+                    IntStream.rangeClosed(1, nodes).forEach(this::restart);
                     partition(1 + random.nextInt(2));
+                }
+            }
+            case 5, 6 -> {
+                if (throwsOften) {
+                    group.process(1).machine.diverging = call(process).command;
+                } else {
+                    group.running().forEach(ReplicaRecoveryTest::resumeThreads);
                 }
             }
             default -> group.running().forEach(ReplicaRecoveryTest::resumeThreads);
@@ -194,11 +226,15 @@ class ReplicaRecoveryTest {
     }
 
     private void recover(final Process process) throws IOException {
-        process.core.recover(random.nextBoolean() ? null : SimulatedGroup.emptySnapshot());
+        // A survivor's state is taken as it is, even if it has diverged.
+        process.core.recover(
+                random.nextBoolean() && group.process(1).machine.diverging == 0
+                        ? null
+                        : SimulatedGroup.emptySnapshot());
     }
 
     private void partition(final int parts) {
-        group.partition(IntStream.rangeClosed(1, NODES)
+        group.partition(IntStream.rangeClosed(1, nodes)
                 .boxed()
                 .collect(Collectors.toMap(node -> node, node -> random.nextInt(parts))));
     }
@@ -213,7 +249,7 @@ class ReplicaRecoveryTest {
         now++;
         final ReplicaStatus status = process.core.status();
         stateIds.add(status.stateId());
-        if (status.phase() == Phase.READY) {
+        if (status.phase() == Phase.READY && !process.machine.hasDiverged()) {
             voterSets.add(status.voters());
             record(status.stateId(), process.machine.log());
         }
@@ -225,7 +261,7 @@ class ReplicaRecoveryTest {
                 final long index = response.getLong();
                 assertTrue(indexes.add(index), "an index was used twice");
                 // The state machine may still be applying the commands of a state that its replica has left.
-                final long stateId = stateIds.floor(index);
+                final long stateId = stateIds.floor(index + MAX_UNCOMMITTED);
                 record(stateId, process.machine.log().subList(0, position + 1));
                 results.add(new Result(call, now, stateId, position));
             }
@@ -252,6 +288,7 @@ class ReplicaRecoveryTest {
         partition(1);
         for (int i = 0; i < SETTLING_TICKS; i++) {
             stepAll();
+            restartCrashed();
             recover(group.process(1));
             group.tick();
         }

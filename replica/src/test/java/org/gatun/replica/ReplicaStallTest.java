@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +20,8 @@ import java.util.stream.IntStream;
 import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.replica.SimulatedGroup.Process;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +36,7 @@ class ReplicaStallTest {
 
     private SimulatedGroup group;
     private long lastCommand;
+    private long seed;
 
     private void start(final int nodes, final boolean isDurable) {
         start(PartitionPolicy.majority(nodes), isDurable);
@@ -39,7 +44,7 @@ class ReplicaStallTest {
 
     private void start(final PartitionPolicy policy, final boolean isDurable) {
         final int nodes = policy.voterCount();
-        group = new SimulatedGroup(new SplittableRandom(nodes), policy);
+        group = new SimulatedGroup(new SplittableRandom(nodes + seed), policy);
         group.setMaxBacklogBytes(MAX_BACKLOG_BYTES);
         if (isDurable) {
             group.setDurable();
@@ -304,6 +309,24 @@ class ReplicaStallTest {
         assertEquals(List.of(1L, 2L), group.process(2).machine.log());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRecoverOnlyOnceWhileTheStateMachineIsSlow(final boolean fromSnapshot) throws IOException {
+        start(2, false);
+        commitException();
+        restart(2);
+        tick(MAX_TICKS);
+        final Process survivor = group.process(1);
+        survivor.isApplierHung = true;
+        survivor.core.recover(fromSnapshot ? SimulatedGroup.emptySnapshot() : null);
+        stepAll();
+        final long stateId = survivor.core.status().stateId();
+        group.afterDelivery(process ->
+                assertNotEquals(Phase.STATE_LOST, process.core.status().phase()));
+        tick(100);
+        assertEquals(stateId, survivor.core.status().stateId());
+    }
+
     @Test
     void shouldContinueWithoutAMajorityPolicyIfNoReplicaIsLeftToConfirmAnException() {
         start(new PartitionPolicy(2, 4, PartitionPolicy.majority(4).mergePriority()), false);
@@ -360,6 +383,101 @@ class ReplicaStallTest {
         restart(1, 2);
         ticksToCommit(2);
         assertEquals(List.of(1L, 2L), group.process(2).machine.log());
+    }
+
+    /** Node 2 has stored the command that throws, but neither its commit nor the next command. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldConfirmAnExceptionByAReplicaThatLacksLaterCommands(final boolean hasNewDisk) {
+        start(3, true);
+        commitException();
+        group.kill(2);
+        submit(1);
+        group.kill(3);
+        if (hasNewDisk) {
+            group.replaceDisk(3);
+            group.start(3);
+        }
+        restart(2);
+        ticksToCommit(2);
+        assertEquals(List.of(1L, 2L, 3L), group.process(2).machine.log());
+    }
+
+    @Test
+    void shouldStopADivergedReplicaThatLagsBehindAnUnconfirmedOne() {
+        start(3, false);
+        group.process(2).machine.diverging = lastCommand + 1;
+        group.process(2).isApplierHung = true;
+        ticksToCommit(1);
+        separate(2);
+        stepAll();
+        commitException();
+        restart(3);
+        tick(MAX_TICKS);
+        assertTrue(group.process(2).hasCrashed());
+    }
+
+    @RepeatedTest(10)
+    void shouldNotReportALossWhileASlowReplicaBesideANewOneCanConfirmAnException(final RepetitionInfo repetition) {
+        seed = repetition.getCurrentRepetition();
+        start(3, false);
+        separate(3);
+        stepAll();
+        commitException();
+        lengthenLogOfNode1();
+        group.startSecond(2, 12);
+        restart(3);
+        group.process(2).isApplierHung = true;
+        group.afterDelivery(process ->
+                assertNotEquals(Phase.STATE_LOST, process.core.status().phase()));
+        tick(100);
+        group.process(2).isApplierHung = false;
+        tick(100);
+        ticksToCommit(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotCommitOtherEntriesThanACheckNames(final boolean differsOnlyAsANoOp) {
+        final LogEntry accepted = new LogEntry(7, 1, 1, RecordingStateMachine.bytes(1));
+        final LogEntry committed =
+                differsOnlyAsANoOp ? new LogEntry(7, 1, 1, null) : new LogEntry(8, 1, 1, accepted.command());
+        start(3, false);
+        final ReplicatedLog log = new ReplicatedLog(
+                new ApplierQueue(
+                        new RecordingStateMachine(),
+                        group.process(1),
+                        group.process(1).core.submissions,
+                        SimulatedGroup.TEMPORARY,
+                        () -> {}),
+                LogStore.NONE);
+        log.accept(List.of(accepted));
+        assertFalse(log.commitIfAccepted(LogPrefix.EMPTY.plus(committed)));
+        assertFalse(log.commitIfAccepted(LogPrefix.EMPTY.plus(accepted).plus(committed)));
+        assertEquals(LogPrefix.EMPTY, log.committed());
+        assertTrue(log.commitIfAccepted(LogPrefix.EMPTY.plus(accepted)));
+    }
+
+    @Test
+    void shouldConfirmExceptionsInQuickSuccessionWithoutATick() {
+        start(3, false);
+        IntStream.range(0, 50).forEach(i -> {
+            group.process(1).submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
+            IntStream.range(0, 5).forEach(step -> group.step());
+        });
+        assertEquals(0, ticksToCommit(1));
+    }
+
+    @Test
+    void shouldIgnoreACheckInAnotherFormat() {
+        start(3, false);
+        final ByteBuffer check = ReplicaMessages.allocate(ReplicaMessages.FAILURE_CHECK, Epoch.NONE, 1);
+        group.process(1)
+                .core
+                .message(
+                        group.process(2).member,
+                        check.put((byte) (LogPosition.FORMAT - 1)).flip());
+        assertEquals(0, ticksToCommit(1));
     }
 
     @Test

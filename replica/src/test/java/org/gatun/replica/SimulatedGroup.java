@@ -51,7 +51,7 @@ final class SimulatedGroup {
         boolean isApplierHung;
 
         boolean isDiskHung;
-        /** Whether a write has failed, which stops the process. */
+        /** Whether a write has failed or the state machine has diverged, which stops the process. */
         private boolean hasCrashed;
 
         private List<Sent> order = new ArrayList<>();
@@ -122,6 +122,12 @@ final class SimulatedGroup {
                         .poll()
                         .run();
             } catch (final UncheckedIOException e) {
+                hasCrashed = true;
+                return true;
+            } catch (final IllegalStateException e) {
+                if (!machine.hasDiverged() || !e.getMessage().contains("not deterministic")) {
+                    throw e;
+                }
                 hasCrashed = true;
                 return true;
             }
