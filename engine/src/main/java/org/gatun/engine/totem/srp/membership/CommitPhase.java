@@ -117,9 +117,8 @@ public final class CommitPhase {
         ring.lastToken.send();
         ring.lossRecovery.stop();
         ring.onCommitToken(token.capabilities);
-        // The timeout is that of the last ring, and too short for a path that has become slow since.
-        if (!ring.hasCTiming() && ring.joinRoundTrips.slowPathNs(nowNs) == 0) {
-            ring.lossRecovery.start(nowNs);
+        if (!ring.hasCTiming()) {
+            ring.lossRecovery.startUnlessPathIsSlow(nowNs);
         }
     }
 

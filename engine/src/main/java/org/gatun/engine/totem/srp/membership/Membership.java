@@ -141,7 +141,7 @@ public final class Membership {
         proposal.restartConsensus();
         ring.enter(RingState.GATHER, reason);
         ring.lossRecovery.stop();
-        if (usesLinkState() && ring.joinRoundTrips.slowPathNs(nowNs) == 0) {
+        if (usesLinkState()) {
             ring.lossRecovery.startGather(nowNs);
         }
     }

@@ -78,6 +78,13 @@ public final class LossRecoveryTimer {
      */
     public void startGather(final long nowNs) {
         if (estimator.hasSample()) {
+            startUnlessPathIsSlow(nowNs);
+        }
+    }
+
+    /** Starts the timer for a join or commit token, unless the joins show that the last ring's estimate is too short. */
+    public void startUnlessPathIsSlow(final long nowNs) {
+        if (ring.joinRoundTrips.slowPathNs(nowNs) == 0) {
             start(nowNs);
         }
     }
