@@ -211,6 +211,28 @@ final class FencingDeadlineTest {
         }
     }
 
+    /** Nodes 2, 3 and 4 have evicted node 1, which hears only two of them. */
+    @Test
+    void shouldLearnOfAnEvictionFromAPartOfTheQuorum() {
+        try (ScriptedRing cluster = busyRing(5, 0, false)) {
+            final ScriptedNode node = cluster.node(1);
+            final Predicate<ScriptedRing.Hop> node4CutOff = hop -> hop.from() == 4 || hop.to().id == 4;
+            cluster.node(5).kill();
+            cluster.run(3 * deadlineMs(cluster));
+            node.holdsSynchronisation = true;
+            node.pause();
+            cluster.loss = hop -> hop.to().id == 1;
+            cluster.runUntil(
+                    "the eviction", 2 * timeoutMs(cluster), all -> all.node(2).operational(2, 3, 4));
+            cluster.loss = cluster.loss.or(node4CutOff);
+            // The others relay the advertisement of node 4 until it is silent.
+            cluster.run(node.parameters.consensus() / 2);
+            cluster.loss = node4CutOff;
+            node.resume(false);
+            cluster.runUntil("a ring of one", node.parameters.consensus() * 9 / 8, all -> hasExpired(node));
+        }
+    }
+
     /** Both sides install rings with the same sequence number, and the minority merges before it has reported its own. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -30,8 +30,8 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * healthy nodes because of one slow link. If they need the vote of a quorum device, it waits for twice the time. A ring
  * that was installed in time may also finish waiting for the device.
  *
- * <p>A member has <em>moved on</em> if it has installed a ring without this node. A restart looks the same as an
- * eviction, so only the votes of those members matter:
+ * <p>A member has <em>moved on</em> if it is in a ring that was installed without this node. A restart looks the same
+ * as an eviction, so only the votes of those members matter:
  * <pre>
  *  together they are        effect
  *  not quorate              none: they cannot be fencing this node
@@ -109,7 +109,7 @@ public final class FencingDeadline {
         }
     }
 
-    /** Records that a node has installed a ring without this one. */
+    /** Records that a node is in a ring that was installed without this one. */
     void onMovedOn(final int nodeId, final long nowNs) {
         if (members.contains(nodeId) && movedOn.add(nodeId) && outcomeOfMovedOn() == QuorumRule.Outcome.UNCHANGED) {
             // The last token may be much older than it seemed, if it was queued during a pause.

@@ -243,7 +243,7 @@ final class LinkStatePolicy {
             final boolean movedOn = ring.members().contains(nodeId) && graph.hasMovedOn(nodeId);
             if (movedOn) {
                 evicted = true;
-                deadline.onMovedOn(nodeId, nowNs);
+                graph.membersWith(nodeId).forEach(member -> deadline.onMovedOn(member, nowNs));
             }
             final boolean unwanted = ring.members().contains(nodeId)
                     ? movedOn
