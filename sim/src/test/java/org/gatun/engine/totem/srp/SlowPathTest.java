@@ -11,6 +11,7 @@ import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the forming of a ring on paths that have become slow. The timeouts are the defaults of three nodes. */
 final class SlowPathTest {
@@ -87,6 +88,25 @@ final class SlowPathTest {
                     .filter(sent -> sent.from() == 1 && sent.commitToken().index == 1)
                     .count();
             assertEquals(1, copies);
+        }
+    }
+
+    /**
+     * Node 4 starts while the commit token of nodes 1 and 2 is under way, so node 2 rejects that token. Under C corosync's
+     * rules, node 1 waits for the token timeout. The joins that are repeated during the next commit must not abort it.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAbandonACommitThatAMemberHasOutgrownOnlyUnderLinkStateRules(final boolean linkState) {
+        final ScriptedRing ring = new ScriptedRing(4, RingSettings.ofThreeNodes());
+        try (ScriptedRing cluster = formed(linkState ? ring : ring.withoutLinkState())) {
+            cluster.queueingNs = (to, bytes) -> bytes[3] == TotemHeader.COMMIT_TOKEN ? 100 * MS : 0;
+            cluster.node(3).leave();
+            cluster.runUntil("a commit", 100, all -> all.node(1).ring.state() == RingState.COMMIT);
+            cluster.node(4).start();
+            cluster.run(1500);
+            assertEquals(linkState, cluster.node(1).operational(1, 2, 4));
+            cluster.runUntil("a ring", 10_000, all -> all.node(1).operational(1, 2, 4));
         }
     }
 

@@ -76,7 +76,7 @@ public final class JoinHandler {
             }
             case GATHER -> process(nowNs);
             case COMMIT -> {
-                if (concernsNewRing()) {
+                if (concernsNewRing() || outgrowsNewRing()) {
                     process(nowNs);
                     membership.enterGather(GatherReason.JOIN_IN_COMMIT, nowNs);
                 } else if (precludesNewRing()) {
@@ -101,6 +101,20 @@ public final class JoinHandler {
 
     private boolean concernsNewRing() {
         return ring.newMembers().contains(join.systemFrom) && Long.compareUnsigned(join.ringSeq, ring.seq()) >= 0;
+    }
+
+    /**
+     * Returns whether a member that the commit token has not reached has meanwhile found another node. It will never
+     * accept the token, and C corosync waits for the token timeout then. A late join cannot show that, because the list
+     * only grows, and a replayed one shows it only once.
+     */
+    private boolean outgrowsNewRing() {
+        return membership.usesLinkState()
+                && ring.newMembers().contains(join.systemFrom)
+                && !filter.isStale(join.systemFrom, join.ringSeq)
+                && !join.leave
+                && !join.withdraws()
+                && !join.proc.isSubsetOf(procList);
     }
 
     /**
