@@ -3,10 +3,11 @@ package org.gatun.replica;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.TreeMap;
 
 /**
  * Records which commands of each replica have been applied, and the results that may still be needed. It is part of the
@@ -23,7 +24,8 @@ final class DeduplicationTable {
 
     private static final class ReplicaResults {
         private long lastApplied;
-        private final TreeMap<Long, Result> retained = new TreeMap<>();
+        /** The results of consecutive commands, of which the last is {@link #lastApplied}. */
+        private final List<Result> retained = new ArrayList<>();
     }
 
     /** Maximum number of replicas tracked. Every process that has exited leaves an entry with its last result. */
@@ -49,14 +51,21 @@ final class DeduplicationTable {
             replicas.pollFirstEntry();
         }
         results.lastApplied = entry.number();
-        results.retained.put(entry.number(), result);
-        results.retained.headMap(entry.firstPending()).clear();
+        results.retained.add(result);
+        final long obsolete = results.retained.size() - (entry.number() - entry.firstPending() + 1);
+        if (obsolete > 0) {
+            results.retained.subList(0, (int) obsolete).clear();
+        }
     }
 
     /** Returns the result of an applied command, or {@code null} if there is none. */
     Result get(final long replica, final long number) {
         final ReplicaResults results = replicas.get(replica);
-        return results == null ? null : results.retained.get(number);
+        if (results == null || number > results.lastApplied) {
+            return null;
+        }
+        final long index = results.retained.size() - 1 - (results.lastApplied - number);
+        return index < 0 ? null : results.retained.get((int) index);
     }
 
     void write(final DataOutputStream out) throws IOException {
@@ -65,12 +74,10 @@ final class DeduplicationTable {
             out.writeLong(replica.getKey());
             out.writeLong(replica.getValue().lastApplied);
             out.writeInt(replica.getValue().retained.size());
-            for (final Map.Entry<Long, Result> result :
-                    replica.getValue().retained.entrySet()) {
-                out.writeLong(result.getKey());
-                out.writeInt(result.getValue().value().length);
-                out.write(result.getValue().value());
-                out.writeBoolean(result.getValue().isFailure());
+            for (final Result result : replica.getValue().retained) {
+                out.writeInt(result.value().length);
+                out.write(result.value());
+                out.writeBoolean(result.isFailure());
             }
         }
     }
@@ -84,7 +91,7 @@ final class DeduplicationTable {
             results.lastApplied = in.readLong();
             final int retained = in.readInt();
             for (int j = 0; j < retained; j++) {
-                results.retained.put(in.readLong(), new Result(in.readNBytes(in.readInt()), in.readBoolean()));
+                results.retained.add(new Result(in.readNBytes(in.readInt()), in.readBoolean()));
             }
         }
         return table;

@@ -3,10 +3,11 @@ package org.gatun.replica;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.gatun.GatunException;
 
@@ -24,8 +25,8 @@ final class SubmissionTracker {
     final long replica;
 
     private final Consumer<List<LogEntry>> sender;
-    /** Submissions that were sent and have no result yet, by sequence number. */
-    private final TreeMap<Long, SubmittedCommand> sent = new TreeMap<>();
+    /** Submissions that were sent and have no result yet, in the order of their sequence numbers. */
+    private final SequencedMap<Long, SubmittedCommand> sent = new LinkedHashMap<>();
     /** Submissions waiting for an active epoch or for the delivery of a message, in order. */
     private final Set<SubmittedCommand> unsent = new LinkedHashSet<>();
     /** Submissions that have completed or failed since they were last drained. */
@@ -85,7 +86,8 @@ final class SubmissionTracker {
         final List<LogEntry> batch = new ArrayList<>();
         long bytes = 0;
         for (final SubmittedCommand submission : submissions) {
-            final LogEntry entry = new LogEntry(replica, submission.number, sent.firstKey(), submission.command);
+            final LogEntry entry =
+                    new LogEntry(replica, submission.number, sent.firstEntry().getKey(), submission.command);
             if (bytes + entry.length() > MAX_BATCH_BYTES) {
                 flush(batch);
                 bytes = 0;
