@@ -29,8 +29,8 @@ final class ApplierQueue {
     /** A committed entry, with the pending submission that it belongs to, or {@code null}. */
     private record Committed(LogPrefix prefix, LogEntry entry, SubmittedCommand submission) {}
 
-    /** An output that is valid once the failures up to {@code lastFailure} are confirmed. */
-    private record Output(long lastFailure, Runnable release, BooleanSupplier isObsolete, Runnable discard) {}
+    /** An output that is valid once the failures up to {@code lastFailureIndex} are confirmed. */
+    private record Output(long lastFailureIndex, Runnable release, BooleanSupplier isObsolete, Runnable discard) {}
 
     /** The most entries whose results are passed back in one event. */
     private static final int MAX_BATCH = 64;
@@ -127,17 +127,17 @@ final class ApplierQueue {
         final Object queryResult = query == null ? null : applier.run(query);
         final Runnable completion =
                 () -> submissions.complete(submission, failure == null ? result.value() : null, queryResult, failure);
-        effects.add(() -> withheld.add(new Output(divergence.lastFailure(), completion, () -> false, () -> {})));
+        effects.add(() -> withheld.add(new Output(divergence.lastFailureIndex(), completion, () -> false, () -> {})));
     }
 
     private void publish(final List<Runnable> effects) {
         effects.forEach(Runnable::run);
-        while (!withheld.isEmpty() && divergence.isConfirmed(withheld.peek().lastFailure)) {
+        while (!withheld.isEmpty() && divergence.isConfirmed(withheld.peek().lastFailureIndex)) {
             withheld.poll().release.run();
         }
         if (!isConfirmed()) {
             if (divergence.isConfirmed(checked)) {
-                checked = divergence.lastFailure();
+                checked = divergence.lastFailureIndex();
                 onUnconfirmed.run();
             }
         } else if (!isRestoring()) {
@@ -201,7 +201,7 @@ final class ApplierQueue {
                 for (long i = 0; i < stored.header().committedEntries(); i++) {
                     final long index = in.readLong();
                     final LogEntry entry = LogEntry.read(in);
-                    prefix = new LogPrefix(index, entry.updateChecksum(prefix.checksum()));
+                    prefix = prefix.skipTo(index - 1).plus(entry);
                     if (applier.apply(index, entry) != null) {
                         check.onFailure(new Mark(prefix, applier.failures()));
                     }
@@ -243,7 +243,7 @@ final class ApplierQueue {
                 return;
             }
             host.update(() -> publish(List.of(() -> withheld.add(new Output(
-                    divergence.lastFailure(), () -> onTaken.accept(snapshot), isObsolete, snapshot::close)))));
+                    divergence.lastFailureIndex(), () -> onTaken.accept(snapshot), isObsolete, snapshot::close)))));
         });
     }
 
@@ -259,7 +259,7 @@ final class ApplierQueue {
 
     /** Returns whether all exceptions of the state machine are known to be deterministic. */
     boolean isConfirmed() {
-        return divergence.isConfirmed(divergence.lastFailure());
+        return divergence.isConfirmed(divergence.lastFailureIndex());
     }
 
     /** Returns the entries up to the last one that has thrown. Valid unless the state {@link #isConfirmed}. */

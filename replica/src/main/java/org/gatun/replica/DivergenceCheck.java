@@ -90,13 +90,13 @@ final class DivergenceCheck {
     }
 
     /** Returns the index that must be confirmed before the current state is trusted, or 0. */
-    long lastFailure() {
+    long lastFailureIndex() {
         return failures().count() == 0 ? 0 : history.lastKey();
     }
 
     /** Accepts all failures so far without a quorum. */
     void confirm() {
-        confirmed = Math.max(confirmed, lastFailure());
+        confirmed = Math.max(confirmed, lastFailureIndex());
     }
 
     boolean isConfirmed(final long index) {
@@ -110,21 +110,20 @@ final class DivergenceCheck {
      * @throws IllegalStateException if that member has applied a command for which the local state machine threw
      */
     boolean onReport(final Member from, final Mark report, final VoterSet voters) {
-
         final long index = report.index();
         final Failures theirs = report.failures;
         final Map.Entry<Long, Mark> own = history.floorEntry(index);
-        if (own != null && theirs.count() > own.getValue().failures.count()) {
-            // The sender stops when its own check is answered.
-            return false;
-        }
         if (own == null) {
             return true;
         }
+        if (theirs.count() > own.getValue().failures.count()) {
+            // The sender stops when its own check is answered.
+            return false;
+        }
         if (!theirs.equals(own.getValue().failures)) {
             throw new IllegalStateException(
-                    "the state machine is not deterministic: it threw for a command at or before" + " index "
-                            + own.getKey() + " that the replica " + from + " has applied");
+                    "the state machine is not deterministic: it threw for a command at or before index " + own.getKey()
+                            + " that the replica " + from + " has applied");
         }
         agreed.merge(from, index, Math::max);
         for (final long candidate : agreed.values()) {

@@ -73,6 +73,10 @@ record LogPosition(
         return buffer;
     }
 
+    LogPosition withFlags(final int added) {
+        return new LogPosition(promised, clockNs, stateId, epoch, index, flags | added, nodesForNewState, voters);
+    }
+
     LogPosition withVoters(final VoterSet changed) {
         return new LogPosition(promised, clockNs, stateId, epoch, index, flags, nodesForNewState, changed);
     }

@@ -19,6 +19,11 @@ record LogPrefix(long index, long checksum) {
         return buffer.putLong(index).putLong(checksum);
     }
 
+    /** Returns the same entries, followed by unused indexes up to this one. A new state begins with such a gap. */
+    LogPrefix skipTo(final long lastUnused) {
+        return new LogPrefix(lastUnused, checksum);
+    }
+
     /** Returns the prefix that ends with the next entry. */
     LogPrefix plus(final LogEntry entry) {
         return new LogPrefix(index + 1, entry.updateChecksum(checksum));

@@ -217,8 +217,7 @@ final class ReplicaCore {
                 flags
                         | (state.isPristine() ? LogPosition.PRISTINE : 0)
                         | (applier.isStalled() ? LogPosition.CANNOT_SNAPSHOT : 0)
-                        | (applier.isConfirmed() ? 0 : LogPosition.UNCONFIRMED)
-                        | (isUnconfirmable() ? LogPosition.UNCONFIRMABLE : 0),
+                        | (applier.isConfirmed() ? 0 : LogPosition.UNCONFIRMED),
                 Election.nodesForNewState(policy),
                 voters);
     }
@@ -647,7 +646,8 @@ final class ReplicaCore {
     private void onPrepare(final Member from, final Epoch messageEpoch) {
         // An election that was restarted immediately because its number was too low does not extend the timeout.
         elections += election == null || epochState != null || election.idleTicks > 0 ? 1 : 0;
-        final LogPosition position = position();
+        // Before the previous election is replaced, because only that one knows which members are replicas.
+        final LogPosition position = position().withFlags(isUnconfirmable() ? LogPosition.UNCONFIRMABLE : 0);
         endEpoch();
         election = new Election(messageEpoch, from, members, policy);
         promised = Math.max(promised, messageEpoch.number());
@@ -774,7 +774,6 @@ final class ReplicaCore {
         stateId = epochState.start.stateId();
         voters = epochState.start.voters();
         epoch = acceptedIn;
-
         clock.observe(epochState.start.index());
     }
 
@@ -923,7 +922,6 @@ final class ReplicaCore {
         }
         final int included = (int) (state.length() - epochState.start.index());
         epochState.buffered.subList(0, included).clear();
-
         joinEpoch();
     }
 

@@ -81,7 +81,7 @@ final class ReplicatedLog {
             final List<LogEntry> entries = List.copyOf(accepted);
             store.truncateAfter(committed.index());
             accepted.clear();
-            committed = new LogPrefix(index - entries.size(), committed.checksum());
+            committed = committed.skipTo(index - entries.size());
             accept(entries);
         }
     }

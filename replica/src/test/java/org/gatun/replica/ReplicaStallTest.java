@@ -317,6 +317,7 @@ class ReplicaStallTest {
         restart(2);
         tick(MAX_TICKS);
         final Process survivor = group.process(1);
+        assertEquals(Phase.STATE_LOST, survivor.core.status().phase());
         survivor.isApplierHung = true;
         survivor.core.recover(fromSnapshot ? SimulatedGroup.emptySnapshot() : null);
         stepAll();
