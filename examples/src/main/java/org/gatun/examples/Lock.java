@@ -78,7 +78,6 @@ public final class Lock implements StateMachine {
         try (Gatun gatun = Gatun.connect();
                 Replica lock = gatun.replicate("lock", new Lock(), options);
                 Group users = gatun.join("lock.users", (from, message) -> {})) {
-
             final String self = users.self().toString();
             while (true) {
                 final String[] taken = submit(lock, "take " + self).split(" ");

@@ -414,7 +414,6 @@ final class GroupReplica implements Replica {
 
     @Override
     public CompletableFuture<byte[]> submitAsync(final byte[] command, final Duration timeout) {
-
         final SubmittedCommand submission = new SubmittedCommand(command.clone(), null);
         try {
             enqueue(submission, new Deadline(timeout), mayBlock());

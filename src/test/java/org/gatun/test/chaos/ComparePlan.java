@@ -36,7 +36,6 @@ record ComparePlan(
         boolean tcpBlocked,
         int messageBytes,
         List<Episode> episodes) {
-
     static final int EPISODES = 3;
     static final int SEEDS_PER_CONFIGURATION = 4;
     /** The faults to choose from. Any change to this list changes the meaning of all seeds. */

@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 public record EngineConfiguration(
         ConfigSource source, ConfigFile file, SystemSettings system, GatunSettings gatun, TotemSettings totem) {
-
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
     /**

@@ -36,7 +36,6 @@ record InterfaceSelector(
         String name,
         int index,
         LocalInterface selected) {
-
     /** Returns a selector that has not selected anything yet, for a link that has a local address. */
     static InterfaceSelector of(final TotemSettings settings, final LinkSettings link) {
         final String text = settings.localNode().ringAddresses().get(link.link());

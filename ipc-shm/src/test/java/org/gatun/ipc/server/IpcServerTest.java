@@ -77,7 +77,6 @@ class IpcServerTest {
     void shouldRespondToRequestsOfAnyLength(final IpcTransportType transport) throws IpcException {
         try (TestServer server = new TestServer(transport);
                 IpcClient client = server.connect()) {
-
             for (int i = 0; i < 2000; i++) {
                 echo(client, i * 37 % 4096, i);
             }

@@ -27,7 +27,6 @@ public record Fault(
         int link,
         int level,
         int size) {
-
     public static final int ALL_LINKS = -1;
     /** The end of a fault that lasts until it is ended explicitly. */
     public static final long OPEN = Long.MAX_VALUE;

@@ -59,7 +59,6 @@ public final class SafetyChecker {
             int holdMs,
             int consensusMs,
             int linkUpMs) {
-
         /** Returns the time after which C corosync excludes a silent node. */
         public int exclusionMs() {
             return tokenMs + consensusMs;

@@ -51,7 +51,6 @@ public final class TopTool extends AdminTool {
     protected int run() throws CsException, InterruptedException {
         try (EngineSnapshotReader reader =
                 new EngineSnapshotReader(endpoint(), TIMEOUT, EngineSnapshotReader.Extra.CLUSTER)) {
-
             if (isOnce) {
                 // Rates are measured over one interval.
                 final int width = Screen.size().width();

@@ -116,7 +116,6 @@ public final class CmapTool extends Tool {
     }
 
     private int runAction() throws CsException {
-
         switch (action) {
             case GET -> get();
             case SET -> {

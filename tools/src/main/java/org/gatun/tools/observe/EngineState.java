@@ -44,7 +44,6 @@ public record EngineState(
         int localNodeId,
         Map<Integer, VoteQuorumInfo> votes,
         List<CpgIterationEntry> processes) {
-
     private static final String NODES = "nodelist.node.";
 
     /** Returns a setting as text, or an empty string if it is absent. */

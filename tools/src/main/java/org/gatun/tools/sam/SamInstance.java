@@ -93,7 +93,6 @@ final class SamInstance {
      * @param log receives messages for the user
      */
     SamInstance(final IpcEndpoint endpoint, final Consumer<Event> events, final Consumer<String> log) {
-
         this.endpoint = endpoint;
         this.events = events;
         this.log = log;

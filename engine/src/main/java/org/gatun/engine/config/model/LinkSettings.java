@@ -33,7 +33,6 @@ public record LinkSettings(
         int knetPingPrecision,
         int knetPongCount,
         int dscp) {
-
     /** Returns a copy with the given port and the other link's multicast address, broadcast flag, TTL and DSCP. */
     public LinkSettings withSocketOf(final LinkSettings other, final int newPort) {
         return new LinkSettings(

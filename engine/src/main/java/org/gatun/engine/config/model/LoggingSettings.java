@@ -23,7 +23,6 @@ public record LoggingSettings(
         LogTarget common,
         Map<String, LogTarget> subsystems,
         String jsonLog) {
-
     /** The timestamp format of log messages. */
     public enum Timestamp {
         /** Log lines have no timestamp. */

@@ -26,7 +26,6 @@ public record SystemSettings(
         String moveToRootCgroup,
         boolean allowKnetHandleFallback,
         Path stateDirectory) {
-
     /** The default state directory. */
     public static final Path DEFAULT_STATE_DIRECTORY = Path.of("/var/lib/corosync");
 

@@ -176,7 +176,6 @@ public record LogCatalogEntry(String part, String id, String help, List<Template
         }
 
         private static List<LogCatalogEntry> read() {
-
             final List<LogCatalogEntry> messages = new ArrayList<>();
             List<Template> templates = new ArrayList<>();
             String part = "";

@@ -380,7 +380,6 @@ final class ReservationHandler {
 
     private void onSender(final int nodeId) {
         if (ring.isRep()) {
-
             policy.onMessage(nodeId);
             if (isParked()) {
                 updateOwners();

@@ -31,7 +31,6 @@ final class KnetTopology {
 
     /** One link to one node, as configured in libknet. */
     private record Path(int nodeId, int link, int transport, InetAddress source, InetAddress destination, int port) {
-
         boolean isSameLink(final Path other) {
             return nodeId == other.nodeId && link == other.link;
         }
