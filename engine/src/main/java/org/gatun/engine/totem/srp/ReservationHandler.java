@@ -199,7 +199,8 @@ final class ReservationHandler {
         if (!sender.hasBacklog()) {
             return true;
         }
-        if (mayBeCutOff(nowNs)) {
+        // After a pause of this process, messages are served before the confirmation timer expires.
+        if (isOverdue() || ring.tokenTimers.isLate(nowNs)) {
             return false;
         }
         awaitConfirmation(nowNs);
@@ -220,12 +221,6 @@ final class ReservationHandler {
             return true;
         }
         return !sender.hasBacklog();
-    }
-
-    /** Returns whether the token is late. After a pause of this process, messages are served before the timer expires. */
-    private boolean mayBeCutOff(final long nowNs) {
-        return isOverdue()
-                || nowNs - ring.counters.lastTokenRxNs > ring.parameters().tokenRetransmit() * 1_000_000L;
     }
 
     /** Sends with the lowest unused numbers, which keeps this node's messages in order. Returns whether any was sent. */

@@ -143,7 +143,8 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     void onToken(final Frame frame, final long nowNs) {
-        if (!isInRing()) {
+        // A token that has waited during a longer pause than its timeout may belong to a ring that has ended.
+        if (!isInRing() || ring.tokenTimers.hasExpired(nowNs)) {
             return;
         }
         if (!token.decode(frame)) {
@@ -498,6 +499,12 @@ final class TokenHandler implements OrfTokenSource {
             return;
         }
         ring.network.onLossSuspected();
+        // They do not time the token then. Read before the retransmission, which demands more rotations.
+        final boolean membersExpectParking = ring.isRep()
+                && ring.usesReservations()
+                && ring.state() == RingState.OPERATIONAL
+                && lastToken.decodeInto(token)
+                && token.rotations == 0;
         if (!ring.hasCTiming() || ring.successor() != ring.rep() || requested) {
             lastToken.retransmitEarly();
         }
@@ -505,6 +512,7 @@ final class TokenHandler implements OrfTokenSource {
         final boolean waits = demand != Demand.NONE
                 || receiveWindow.isDeliveryBlocked() && isAruAdvancing()
                 || reservations.isParked() && (ring.isRep() || reservations.isOverdue())
+                || membersExpectParking
                 // The request may have missed the representative, whose path from its predecessor carries the token.
                 || requested && !ring.hasCTiming() && ring.successor() == ring.rep();
         // The representative of a mixed ring does not repeat its own request. Each one
@@ -563,16 +571,20 @@ final class TokenHandler implements OrfTokenSource {
         }
         ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
         ring.listener.onTokenReceived();
-        final boolean isIdle = token.parked && isConfirmed() && holdExpected;
+        final boolean isIdle = isConfirmed() && holdExpected;
         if (token.parked) {
             reservations.continueVisit(token, isBusy(), nowNs);
             lastSeq = token.seq;
         }
-        final int sent = sender.sentOnVisit();
-        sender.sendMessages(token, Math.max(0, sender.allowed(token) - sent), sent, nowNs);
+        if (!ring.tokenTimers.isLate(nowNs)) {
+            final int sent = sender.sentOnVisit();
+            sender.sendMessages(token, Math.max(0, sender.allowed(token) - sent), sent, nowNs);
+        }
         updateAru();
         // If the visit sent nothing, the token will be held again.
-        holdExpected = isIdle || seqUnchanged > ring.parameters().seqnoUnchangedConst() && sender.sentOnVisit() == 0;
+        holdExpected = token.parked
+                ? isIdle
+                : seqUnchanged > ring.parameters().seqnoUnchangedConst() && sender.sentOnVisit() == 0;
         endBurst(nowNs);
         timeRotation(nowNs);
         deliverAndReport();

@@ -343,10 +343,12 @@ final class ReservationTest {
         }
     }
 
+    /** A backlog makes the representative take up the token that it holds. In a mixed ring, any message does. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void shouldNotUseAReservationAfterAPause(final int sender) {
-        try (ScriptedRing cluster = ring(3)) {
+    @CsvSource({"1, 1, false", "2, 1, false", "1, 40, false", "1, 1, true"})
+    void shouldUseNeitherAReservationNorAHeldTokenAfterAPause(
+            final int sender, final int count, final boolean isMixed) {
+        try (ScriptedRing cluster = isMixed ? ring(3, 3) : ring(3)) {
             takeTurns(cluster, sender, sender, sender, sender);
             final ScriptedNode node = cluster.node(sender);
             node.takeEvents();
@@ -354,9 +356,65 @@ final class ReservationTest {
             cluster.run(20_000);
             cluster.loss = hop -> true;
             node.discardPending();
-            node.send(0);
+            node.send(new int[count]);
             node.resume(true);
             assertFalse(node.events.contains(sender + ":0"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotUseATokenThatHasWaitedForLongerThanItsTimeout(final boolean isMixed) {
+        try (ScriptedRing cluster = isMixed ? ring(3, 3) : ring(3)) {
+            takeTurns(cluster, 2, 2, 2, 2);
+            final ScriptedNode node = cluster.node(2);
+            node.takeEvents();
+            node.pause();
+            cluster.run(1000);
+            cluster.loss = hop -> hop.from() == 2 || hop.to() == node;
+            cluster.run(20_000);
+            node.send(0);
+            node.resume(false);
+            cluster.run(1);
+            assertFalse(node.events.contains("2:0"));
+        }
+    }
+
+    /** The third request uses up the credit, and the next ones reach the representative after it has passed the token. */
+    @Test
+    void shouldRetransmitATokenThatWasUnparkedForARefusedRequest() {
+        try (ScriptedRing cluster = ring(7)) {
+            final int[] tokens = {0};
+            cluster.loss = hop -> hop.type() == TotemHeader.ORF_TOKEN && tokens[0]++ == 0;
+            for (int id = 2; id <= 7; id++) {
+                cluster.node(id).send(id);
+                cluster.runNs(cluster.latencyNs / 10);
+            }
+            cluster.runUntil(
+                    "all messages", REPAIRED_MS, all -> all.node(1).events.size() == 6);
+        }
+    }
+
+    /** In one of these rotations the members already expect the hold, and the representative has not parked the token. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5})
+    void shouldRepairTheLossOfAMessageAndItsTokenAfterABacklog(final int rotations) {
+        try (ScriptedRing cluster = ring(3)) {
+            final int from = cluster.wire.size();
+            cluster.node(3).send(new int[40]);
+            cluster.runUntil(
+                    "the rotation",
+                    PROMPT_MS,
+                    all -> all.sent(from, TotemHeader.ORF_TOKEN).stream()
+                                    .filter(sent -> sent.from() == 1)
+                                    .count()
+                            == rotations);
+            final int[] lost = {0};
+            cluster.loss = hop -> hop.from() == 2
+                    && hop.to().id == 3
+                    && (lost[0] > 0 || hop.type() == TotemHeader.MCAST && !ScriptedRing.isSkip(hop.bytes()))
+                    && lost[0]++ < 2;
+            assertTrue(hops(cluster, 2) * cluster.latencyNs <= REPAIRED_MS * ScriptedRing.MS);
         }
     }
 

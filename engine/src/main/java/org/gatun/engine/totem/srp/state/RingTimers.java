@@ -51,6 +51,11 @@ public final class RingTimers {
         return (armed & 1 << timer) != 0;
     }
 
+    /** Returns whether a timer is due, and has not been returned by {@link #pollExpired} yet. */
+    public boolean isDue(final int timer, final long nowNs) {
+        return isArmed(timer) && nowNs - deadlines[timer] >= 0;
+    }
+
     /** Disarms and returns the timer that expired first, or returns -1 if none has expired. */
     public int pollExpired(final long nowNs) {
         final int timer = earliest();

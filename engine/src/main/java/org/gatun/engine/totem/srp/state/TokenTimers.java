@@ -35,6 +35,19 @@ public final class TokenTimers {
         armWarning(nowNs);
     }
 
+    /** Returns whether the token is lost, although the timer that says so has not been handled yet. */
+    public boolean hasExpired(final long nowNs) {
+        return ring.timers.isDue(RingTimers.TOKEN, nowNs) || ring.timers.isDue(RingTimers.HEARTBEAT, nowNs);
+    }
+
+    /**
+     * Returns whether the last token is more than a retransmission period old. This node may then be cut off or evicted,
+     * and must number no message, which it would deliver only to itself.
+     */
+    public boolean isLate(final long nowNs) {
+        return nowNs - armedNs > ring.parameters().tokenRetransmit() * 1_000_000L;
+    }
+
     /** Returns true, once per token, when the token has been missing for half the token timeout. */
     public boolean becomesOverdue(final long nowNs) {
         if (overdueReported || nowNs - armedNs < ring.halfTokenNs()) {
