@@ -201,6 +201,15 @@ class ReleaseTest {
         }
     }
 
+    @Test
+    void shouldIncludeTheLicenceInTheJars() {
+        assertEquals("", run("""
+            for jar in "$release"/maven/org/gatun/*/*/*.jar; do
+              [[ $jar = *-javadoc.jar ]] || grep -qa META-INF/LICENSE "$jar" || echo "$jar"
+            done
+            """));
+    }
+
     /** The project's local repository shares the downloads of the user's, except for any artifacts of Gatun. */
     @Test
     void shouldBuildAndRunTheExamplesAsASeparateProject() throws IOException {
