@@ -45,7 +45,7 @@ trap stop_training EXIT
 
 # Compile the programs that run only during the build.
 "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -encoding UTF-8 -cp "$build_classpath" -d "$work/classes" "$here"/java/org/gatun/tools/build/*.java
-"$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$work/classes" org.gatun.tools.build.UnsignedJars "$new"/lib/*.jar
+"$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$work/classes" org.gatun.tools.build.StrippedJars "$new"/lib/*.jar
 # The caches validate the jars by their modification times, so package.sh gives this time to all files.
 touch -d "@${SOURCE_DATE_EPOCH:-$(date +%s)}" "$new"/lib/*.jar
 train="org.gatun.tools.TrainingLauncher $work/classes org.gatun.tools.build"

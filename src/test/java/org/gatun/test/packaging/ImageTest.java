@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.TestPrerequisite;
@@ -91,6 +93,17 @@ class ImageTest {
                 .orThrow()
                 .output();
         assertTrue(cached.contains(" org.bouncycastle.math.ec.rfc7748.X25519Field app_loader"));
+    }
+
+    /** The SBOM and the copyright file would not cover them. */
+    @Test
+    void shouldHaveNoNativeLibrariesInsideJars() throws IOException {
+        for (final String name : Files.readAllLines(IMAGE.resolve("lib/classpath"))) {
+            try (ZipFile jar = new ZipFile(IMAGE.resolve("lib").resolve(name).toFile())) {
+                final Stream<String> entries = jar.stream().map(ZipEntry::getName);
+                assertFalse(entries.anyMatch(entry -> entry.matches(".*[.](so|dylib|dll)")), name);
+            }
+        }
     }
 
     /** The class path of this test has the library versions that the build resolved. */

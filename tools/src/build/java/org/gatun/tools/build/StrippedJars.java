@@ -13,34 +13,35 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Removes the signatures and per-entry digests from the jars given as arguments. The JVM excludes the classes of a
- * signed jar from the AOT cache, and verifies the signature at each start. The other entries keep their contents, order
- * and times, so the result is reproducible. Unsigned jars are not modified.
+ * Removes the signatures, per-entry digests and native libraries from the jars given as arguments. The JVM excludes the
+ * classes of a signed jar from the AOT cache, and verifies the signature at each start. Gatun never loads aircompressor's
+ * native libraries, which come without their licences. The other entries keep their contents, order and times, so the
+ * result is reproducible. A jar with nothing to remove is not modified.
  */
-public final class UnsignedJars {
-    private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]+\\.(SF|RSA|DSA|EC)");
+public final class StrippedJars {
+    private static final Pattern REMOVED = Pattern.compile("META-INF/[^/]+\\.(SF|RSA|DSA|EC)|aircompressor/.*");
 
-    private UnsignedJars() {}
+    private StrippedJars() {}
 
     public static void main(final String[] args) throws IOException {
         for (final String name : args) {
-            unsign(Path.of(name));
+            strip(Path.of(name));
         }
     }
 
-    private static boolean isSignature(final ZipEntry entry) {
-        return SIGNATURE.matcher(entry.getName()).matches();
+    private static boolean isRemoved(final ZipEntry entry) {
+        return REMOVED.matcher(entry.getName()).matches();
     }
 
-    private static void unsign(final Path path) throws IOException {
+    private static void strip(final Path path) throws IOException {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JarFile jar = new JarFile(path.toFile());
                 ZipOutputStream out = new ZipOutputStream(bytes)) {
-            if (jar.stream().noneMatch(UnsignedJars::isSignature)) {
+            if (jar.stream().noneMatch(StrippedJars::isRemoved)) {
                 return;
             }
             for (final ZipEntry entry : Collections.list(jar.entries())) {
-                if (!isSignature(entry)) {
+                if (!isRemoved(entry)) {
                     copy(jar, entry, out);
                 }
             }
