@@ -142,6 +142,7 @@ build_rpm() {
   mkdir -p "$root/etc" "$root/usr/share/selinux/packages"
   cp -R "$here/sysconfig" "$root/etc"
   cp "$here/rpm/gatun.cil" "$root/usr/share/selinux/packages"
+  cp -R "$here/licenses" "$root/usr/share/doc/gatun"
   normalize "$root"
   rpmbuild -bb --target "$machine-linux" -D "_topdir $work/rpmbuild" -D "_rpmdir $work" -D "_build_name_fmt $file" \
     -D "_binary_payload $rpm_compression" -D "gatun_root $root" -D "gatun_version $package_version" -D "corosync_version $corosync" \
@@ -158,6 +159,7 @@ build_tar() {
   cp -al "$tree/usr/share" "$work/$name"
   rm "$work/$name/lib/package-hook"
   install -D -m 644 -t "$work/$name/share/selinux" "$here/rpm/gatun.cil"
+  cp -R "$here/licenses" "$work/$name/share/doc/gatun"
   normalize "$work/$name"
   XZ_OPT=-T0 archive -C "$work" -caf "$file" "$name"
   echo "$file"

@@ -75,6 +75,7 @@ fi
 /usr/share/bash-completion/completions/*
 %dir /usr/share/doc/gatun
 %license /usr/share/doc/gatun/copyright
+%license /usr/share/doc/gatun/licenses
 /usr/share/doc/gatun/examples
 /usr/share/doc/gatun/sbom.cdx.json
 /usr/share/grafana/*

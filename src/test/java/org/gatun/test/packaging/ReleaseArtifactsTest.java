@@ -61,6 +61,14 @@ class ReleaseArtifactsTest {
         run("rpmlint --strict --config \"$0/packaging/rpm/rpmlint.toml\" gatun-*.rpm");
     }
 
+    /** Only Debian has them in /usr/share/common-licenses. */
+    @Test
+    void shouldIncludeTheLicenceTextsInTheRpmAndTheTarball() {
+        for (final String files : List.of(run("rpm -qpL gatun-*.rpm"), run("tar -tf gatun-*-linux-*.tar"))) {
+            assertTrue(files.contains("/licenses/Apache-2.0") && files.contains("/licenses/LGPL-2.1"), files);
+        }
+    }
+
     @Test
     void shouldListAllArtifactsAndJars() {
         assertEquals(run("printf '%s: OK\\n' gatun* | sort"), run("sha256sum --check SHA256SUMS | sort"));
