@@ -193,6 +193,15 @@ class LinkQualityTest {
         assertEquals(rounds, extraPings / 2, 1);
     }
 
+    /** Merely slowing down would leave 230 rounds, which compete with the ring for a port that is full. */
+    @Test
+    void shouldSendAFewRoundsPerSecondWhileAllLinksAreCongested() {
+        start(TWO_LINKS);
+        queueingNs = datagram -> 15 * MS;
+        runWithHints(4000);
+        assertTrue(extraPings / 2 <= 16, () -> extraPings + " pings");
+    }
+
     /** Both links of a node share a port that passes 100 packets per second for each link in use, with an unbounded queue. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
