@@ -102,7 +102,7 @@ public final class PacemakerCluster implements AutoCloseable {
                             engine,
                             DIRECTORIES.formatted(engine.configuration(), directory(engine)) + AWAIT_ENGINE,
                             "env",
-                            "PCMK_logfile=none",
+                            "PCMK_logfile=/var/lib/pacemaker/pacemaker.log",
                             "PCMK_stderr=1",
                             "pacemakerd"));
         }
