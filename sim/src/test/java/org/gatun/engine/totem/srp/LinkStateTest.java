@@ -337,6 +337,23 @@ final class LinkStateTest {
         }
     }
 
+    /** A cold JVM needs about 100 ms for its first ring. A probe would make the others rate its links before a merge. */
+    @Test
+    void shouldNotProbeBecauseTheFirstRingIsSlow() {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
+            cluster.form(1, 2);
+            cluster.run(MINUTE);
+            final int from = cluster.wire.size();
+            final ScriptedNode node = cluster.node(3);
+            node.start();
+            node.pause();
+            cluster.run(100);
+            node.resume(true);
+            awaitOneRing(cluster, 1000);
+            assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
+        }
+    }
+
     @Test
     void shouldGiveEachOutageItsOwnTimeout() {
         try (ScriptedRing cluster = ring(5)) {

@@ -85,7 +85,9 @@ final class LinkStatePolicy {
      */
     void onGatherStart(final long lastTokenNs, final long nowNs) {
         final TotemParameters p = ring.parameters();
-        final long delayNs = Math.min(p.token() * NANOS_PER_MS - (nowNs - lastTokenNs), detector.consensusNs() / 2);
+        final long forMembersNs =
+                ring.members().size() > 1 ? p.token() * NANOS_PER_MS - (nowNs - lastTokenNs) : Long.MAX_VALUE;
+        final long delayNs = Math.min(forMembersNs, detector.consensusNs() / 2);
         gatherGrewNs = nowNs;
         probesDueNs = nowNs + Math.max(delayNs, p.join() * NANOS_PER_MS);
         tickWithin(probesDueNs - nowNs, nowNs);
