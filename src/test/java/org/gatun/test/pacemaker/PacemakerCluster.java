@@ -26,6 +26,12 @@ import org.gatun.test.hosts.CommandRunner;
 public final class PacemakerCluster implements AutoCloseable {
     static final Duration CHANGE = Duration.ofSeconds(60);
 
+    /**
+     * Pacemaker's timeout for a CIB call in a cluster of five. If a node dies while the designated controller asks for its
+     * CIB, the controller schedules nothing for that long.
+     */
+    private static final Duration CIB_CALL = Duration.ofSeconds(60);
+
     private static final String STATE = "pacemaker";
     private static final String SUFFIX = ".state";
     private static final String DIRECTORIES = "install -d -o hacluster -g haclient /run/crm /run/resource-agents"
@@ -150,7 +156,15 @@ public final class PacemakerCluster implements AutoCloseable {
                     return Optional.empty();
                 },
                 cluster::diagnosis);
-        run(expected.iterator().next(), "crm_resource", "--wait");
+        Await.until(
+                "pacemaker has no pending actions",
+                CHANGE.plus(CIB_CALL),
+                () -> {
+                    final CommandRunner.Result result =
+                            tryRun(expected.iterator().next(), "crm_resource", "--wait");
+                    return result.status() == 0 ? Optional.empty() : Optional.of(result.output());
+                },
+                cluster::diagnosis);
     }
 
     /**
