@@ -499,7 +499,8 @@ final class TokenHandler implements OrfTokenSource {
             return;
         }
         ring.network.onLossSuspected();
-        // They do not time the token then. Read before the retransmission, which demands more rotations.
+        // Members that expect the token to be parked run no timer, so only a request makes them retransmit it. The
+        // retransmission below changes the stored token's rotations.
         final boolean membersExpectParking = ring.isRep()
                 && ring.usesReservations()
                 && ring.state() == RingState.OPERATIONAL
