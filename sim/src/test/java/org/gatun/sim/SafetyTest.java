@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -271,21 +272,30 @@ final class SafetyTest {
     @ParameterizedTest
     @CsvSource({"KILL, 1", "KILL, 2", "PAUSE, 1", "PAUSE, 3", "SHUTDOWN, 1", "LOSS, 2"})
     void shouldKeepAllInvariantsWhenAFaultInterruptsPacing(final FaultKind kind, final int node) {
-        final int faultMs = 1100;
-        final List<Fault> faults = List.of(
+        final List<Fault> path = List.of(
                 faultAt(1, false, FaultKind.DELAY, 2, -1, 20_000),
-                faultAt(1, false, FaultKind.LINE_RATE, 100_000, -1, 20_000),
-                faultAt(node, true, kind, 20, faultMs, 12_000));
-        final List<Boolean> pacing = new ArrayList<>();
+                faultAt(1, false, FaultKind.LINE_RATE, 100_000, -1, 20_000));
+        final int faultMs = playAndSamplePacing(path).nextSetBit(1000) + 1;
+        assertTrue(faultMs > 0, "node 1 does not pace");
+        final List<Fault> faults = new ArrayList<>(path);
+        faults.add(faultAt(node, true, kind, 20, faultMs, 12_000));
+        assertTrue(playAndSamplePacing(faults).get(faultMs - 1), "node 1 did not pace just before the fault");
+    }
+
+    /** Plays faults while node 1 sends in bulk, and returns the milliseconds at which it paces. */
+    private static BitSet playAndSamplePacing(final List<Fault> faults) {
+        final BitSet pacing = new BitSet();
         checkedHistory(new SafetyScenario(threeNodes(3, 1, false, false), List.of(faults)).runWith(cluster -> {
             cluster.host(1).clients.sendBulk(20, 900_000);
-            for (long ms = faultMs - 50; ms < faultMs; ms++) {
-                cluster.at(
-                        cluster.nowNs() + ms * 1_000_000,
-                        () -> pacing.add(cluster.host(1).ring().isPacing()));
-            }
+            IntStream.range(0, 2000)
+                    .forEach(ms -> cluster.at(
+                            cluster.nowNs() + ms * 1_000_000L,
+                            () -> pacing.set(
+                                    ms,
+                                    cluster.host(1).runs()
+                                            && cluster.host(1).ring().isPacing())));
         }));
-        assertTrue(pacing.contains(true), "node 1 did not pace just before the fault");
+        return pacing;
     }
 
     @Test

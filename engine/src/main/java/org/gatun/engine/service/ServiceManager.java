@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.log.LogMarkers;
@@ -150,10 +151,8 @@ public final class ServiceManager implements TotemGroupListener, Agent {
         LOGGER.info(LogMarkers.NOTICE, "Unloading all Corosync service engines.");
         runtimeKeys.close();
         whenStopped = whenDone;
-        final List<Service> order = Arrays.stream(services)
-                .filter(Objects::nonNull)
-                .map(context -> context.service)
-                .sorted(Comparator.comparingInt(Service::stopPriority).reversed())
+        final List<Service> order = loaded().sorted(
+                        Comparator.comparingInt(Service::stopPriority).reversed())
                 .toList();
         for (final Service service : order) {
             service.stop();
@@ -205,6 +204,11 @@ public final class ServiceManager implements TotemGroupListener, Agent {
     }
 
     @Override
+    public void onUnacknowledgedMessages() {
+        loaded().forEach(Service::holdEvents);
+    }
+
+    @Override
     public void onTokenSent() {
         if (stopping) {
             visitsLeft--;
@@ -220,6 +224,10 @@ public final class ServiceManager implements TotemGroupListener, Agent {
                 afterToken.remove().run();
             }
         }
+    }
+
+    private Stream<Service> loaded() {
+        return Arrays.stream(services).filter(Objects::nonNull).map(context -> context.service);
     }
 
     private void dispatch(final int nodeId, final MessageReader message) {
@@ -274,6 +282,7 @@ public final class ServiceManager implements TotemGroupListener, Agent {
     private void onSyncCompleted() {
         LoggerFactory.getLogger("MAIN")
                 .info(LogMarkers.NOTICE, "Completed service synchronization, ready to provide service.");
+        loaded().forEach(Service::releaseEvents);
         groups.synchronisationComplete();
         runtimeKeys.publishSafeDelivery(control.supportsSafeDelivery());
         dispatcher.allowConnections();

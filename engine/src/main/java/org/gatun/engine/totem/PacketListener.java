@@ -10,6 +10,12 @@ public interface PacketListener {
     /** Delivers the payload of one multicast, still packed. The bytes are valid only during the call. */
     void onPacket(int nodeId, MemorySegment packet, long offset, int length, boolean foreignOrder);
 
+    /**
+     * Reports that a ring ends with messages of this node that no quorum may have received. They are delivered next, and
+     * clients must not see them before the quorum of the new ring.
+     */
+    default void onUnacknowledgedMessages() {}
+
     /** Reports a configuration change. The listener may retain the arrays. */
     void onConfigurationChange(boolean transitional, RingId ringId, int[] members, int[] left, int[] joined);
 

@@ -161,6 +161,7 @@ final class SimClient extends SimSession {
         }
         if (from.equals(trace.id)) {
             returned++;
+            host.cluster.observer.returned(host.nowNs(), host.id);
         }
         trace.deliverToClient(group, from, counter, hash(body));
     }

@@ -236,6 +236,11 @@ public final class RingRecorder implements RingListener {
     }
 
     @Override
+    public void onUnacknowledgedMessages() {
+        layer.onUnacknowledgedMessages();
+    }
+
+    @Override
     public void onTokenSent() {
         layer.onTokenSent();
     }

@@ -312,6 +312,11 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     public void onTokenReceived() {}
 
     @Override
+    public void onUnacknowledgedMessages() {
+        // There are no clients.
+    }
+
+    @Override
     public void onTokenSent() {
         tokenCallbacks++;
     }

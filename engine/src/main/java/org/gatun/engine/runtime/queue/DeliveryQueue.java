@@ -76,6 +76,11 @@ public final class DeliveryQueue implements PacketListener {
     }
 
     @Override
+    public void onUnacknowledgedMessages() {
+        report(Kind.UNACKNOWLEDGED_MESSAGES, null);
+    }
+
+    @Override
     public void onTokenSent() {
         report(Kind.TOKEN_SENT, null);
     }
@@ -120,6 +125,7 @@ public final class DeliveryQueue implements PacketListener {
                             change.transitional, change.ringId, change.members, change.left, change.joined);
                 }
                 case SYNCHRONISATION -> listener.onSynchronisation(true);
+                case UNACKNOWLEDGED_MESSAGES -> listener.onUnacknowledgedMessages();
                 case TOKEN_SENT -> listener.onTokenSent();
                 default -> throw new IllegalStateException("unexpected event: kind=" + event.kind);
             }

@@ -10,6 +10,7 @@ final class QueueSlot {
         MESSAGE,
         CONFIGURATION,
         SYNCHRONISATION,
+        UNACKNOWLEDGED_MESSAGES,
         TOKEN_SENT,
         SYNCHRONISATION_COMPLETE,
         TOKEN_CALLBACK,

@@ -1,6 +1,5 @@
 package org.gatun.engine.service.cpg;
 
-import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.MessageReader;
@@ -20,6 +19,7 @@ final class CpgDelivery {
 
     private final ServiceContext context;
     private final GroupTable groups;
+    private final CpgEventGate gate;
     private final CpgNotifier notifier;
     private final ProcessListSync exchange;
     private final DeliveryLatencySampler times;
@@ -30,11 +30,13 @@ final class CpgDelivery {
     CpgDelivery(
             final ServiceContext context,
             final GroupTable groups,
+            final CpgEventGate gate,
             final CpgNotifier notifier,
             final ProcessListSync exchange,
             final DeliveryLatencySampler times) {
         this.context = context;
         this.groups = groups;
+        this.gate = gate;
         this.notifier = notifier;
         this.exchange = exchange;
         this.times = times;
@@ -120,10 +122,10 @@ final class CpgDelivery {
     private void send(
             final CpgGroup group, final int id, final MessageReader message, final int data, final int length) {
         head.putBytes(CpgMessages.EVENT_GROUP, group.nameField).putHeader(id, head.length() + length, CsError.OK);
-        final MemorySegment bytes = head.segment();
+
         for (final CpgConnection connection : group.connections) {
             if (connection.receives()) {
-                connection.session.event(bytes, 0, head.length(), message.segment(), message.offsetOf(data), length);
+                gate.send(connection, head, message.segment(), message.offsetOf(data), length);
             }
         }
     }

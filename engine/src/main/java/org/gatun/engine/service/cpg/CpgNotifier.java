@@ -23,6 +23,11 @@ final class CpgNotifier {
     int[] members = {};
 
     private final MessageWriter writer = new MessageWriter();
+    private final CpgEventGate gate;
+
+    CpgNotifier(final CpgEventGate gate) {
+        this.gate = gate;
+    }
 
     /** Reports processes that have joined a group. They are already in the process list. */
     void joined(final CpgGroup group, final List<CpgGroupMember> joined, final int reason) {
@@ -65,7 +70,7 @@ final class CpgNotifier {
         CpgGroupMember.putAll(writer, CpgMessages.configurationLength(listed.size()), changes, reason);
         for (final CpgConnection connection : group.connections) {
             if (connection.receives()) {
-                writer.sendEvent(connection.session, CpgMessages.CONFIGURATION_EVENT, CsError.OK);
+                send(connection, CpgMessages.CONFIGURATION_EVENT);
                 connection.isInterrupted = true;
             }
         }
@@ -86,7 +91,12 @@ final class CpgNotifier {
         writer.begin(CpgMessages.totemConfigurationLength(members.length))
                 .putRingId(CpgMessages.TOTEM_RING_NODE_ID, ringId)
                 .putInt(CpgMessages.TOTEM_COUNT, members.length)
-                .putInts(CpgMessages.TOTEM_NODE_IDS, members)
-                .sendEvent(connection.session, CpgMessages.TOTEM_CONFIGURATION_EVENT, CsError.OK);
+                .putInts(CpgMessages.TOTEM_NODE_IDS, members);
+        send(connection, CpgMessages.TOTEM_CONFIGURATION_EVENT);
+    }
+
+    private void send(final CpgConnection connection, final int id) {
+        writer.putHeader(id, writer.length(), CsError.OK);
+        gate.send(connection, writer, writer.segment(), 0, 0);
     }
 }

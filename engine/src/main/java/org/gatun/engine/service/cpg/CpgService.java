@@ -37,7 +37,8 @@ public final class CpgService extends Service {
     private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
 
     private final GroupTable groups = new GroupTable();
-    private final CpgNotifier notifier = new CpgNotifier();
+    private final CpgEventGate gate = new CpgEventGate();
+    private final CpgNotifier notifier = new CpgNotifier(gate);
     private final CpgIterations iterations = new CpgIterations(groups);
     private final DeliveryLatencySampler times = new DeliveryLatencySampler();
     private final MessageWriter writer = new MessageWriter();
@@ -64,7 +65,7 @@ public final class CpgService extends Service {
         background = context.control().background("client-files");
         sender = new CpgSender(context, times);
         final ProcessListSync exchange = new ProcessListSync(context, groups, notifier);
-        final CpgDelivery delivery = new CpgDelivery(context, groups, notifier, exchange, times);
+        final CpgDelivery delivery = new CpgDelivery(context, groups, gate, notifier, exchange, times);
         context.onSynchronisation(exchange);
         context.onMessage(CpgExecMessages.JOIN, CpgExecMessages.JOIN_LENGTH, delivery::onJoin);
         context.onMessage(CpgExecMessages.LEAVE, CpgExecMessages.JOIN_LENGTH, delivery::onLeave);
@@ -103,6 +104,16 @@ public final class CpgService extends Service {
     }
 
     @Override
+    public void holdEvents() {
+        gate.close();
+    }
+
+    @Override
+    public void releaseEvents() {
+        gate.open();
+    }
+
+    @Override
     public void connected(final ClientSession session) {
         final CpgConnection connection = new CpgConnection(session, ++connectionCount, new ZeroCopyBuffers(background));
         session.attach(connection);
@@ -113,6 +124,7 @@ public final class CpgService extends Service {
     public void disconnected(final ClientSession session) {
         final CpgConnection connection = connection(session);
         notifier.connections.remove(connection);
+        gate.discard(connection);
         iterations.closeAll(session);
         connection.zeroCopy.close();
         final CpgGroup group = connection.group;

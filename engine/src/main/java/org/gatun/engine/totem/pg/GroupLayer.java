@@ -177,6 +177,11 @@ public final class GroupLayer implements RingCommands, RingListener {
     }
 
     @Override
+    public void onUnacknowledgedMessages() {
+        packets.onUnacknowledgedMessages();
+    }
+
+    @Override
     public void onTokenSent() {
         packets.onTokenSent();
     }

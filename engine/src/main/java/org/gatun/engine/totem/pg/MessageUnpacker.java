@@ -56,6 +56,11 @@ public final class MessageUnpacker implements PacketListener {
     }
 
     @Override
+    public void onUnacknowledgedMessages() {
+        listener.onUnacknowledgedMessages();
+    }
+
+    @Override
     public void onTokenSent() {
         listener.onTokenSent();
     }

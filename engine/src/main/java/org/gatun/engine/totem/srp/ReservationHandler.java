@@ -38,12 +38,11 @@ final class ReservationHandler {
         ROTATING,
         /** Messages are numbered from reservations. The representative may not have parked the token yet. */
         PARKED,
-        /** The node may be cut off, and numbers no more messages, which it might deliver only to itself. */
+        /** The node may be cut off, and keeps further messages for the next token or ring. */
         OVERDUE
     }
 
-    private static final int RING_ID = ExtensionEnvelope.BODY;
-    private static final int CONTENT = RING_ID + Integer.BYTES + Long.BYTES;
+    private static final int CONTENT = ExtensionEnvelope.RING_BODY;
 
     /** The rest of this rotation and the whole next one, in which a busy member can renew its demand. */
     private static final int BUSY_ROTATIONS = 2;
@@ -54,6 +53,7 @@ final class ReservationHandler {
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
     private final McastSender sender;
+    private final Acknowledgements acknowledgements;
     private final ReservationPolicy policy = new ReservationPolicy();
     /** The representative's table, or the latest copy of it. */
     private final ReservationTable table = new ReservationTable();
@@ -67,8 +67,13 @@ final class ReservationHandler {
     /** How many more messages the representative may admit before its next visit, or {@link #REFUSED}. */
     private int credit;
 
-    ReservationHandler(final RingContext ring, final ReceiveWindow receiveWindow, final McastSender sender) {
+    ReservationHandler(
+            final RingContext ring,
+            final ReceiveWindow receiveWindow,
+            final McastSender sender,
+            final Acknowledgements acknowledgements) {
         this.ring = ring;
+        this.acknowledgements = acknowledgements;
         this.receiveWindow = receiveWindow;
         this.sender = sender;
         this.control = new Frame(ring.options.arena().allocate(CONTENT + ReservationTable.LENGTH_MAX, 8));
@@ -94,7 +99,8 @@ final class ReservationHandler {
         return state == State.OVERDUE;
     }
 
-    private boolean isActive() {
+    /** Returns whether an installed ring uses reservations. */
+    boolean isActive() {
         return ring.state() == RingState.OPERATIONAL && ring.usesReservations();
     }
 
@@ -102,13 +108,14 @@ final class ReservationHandler {
 
     /**
      * Raises the seq of a parked token that has arrived to the highest number in use. If this node has sent and the token
-     * did not know that number, it takes another rotation to confirm the message.
+     * did not know that number, or an acknowledgement is missing, it takes another rotation to confirm the message.
      */
     void onToken(final OrfToken token, final long nowNs) {
         token.parked = ring.isRep() ? isParked() : token.parked && isActive();
         final boolean awaitsConfirmation = ring.timers.isArmed(RingTimers.CONFIRMATION) || isOverdue();
         ring.timers.cancel(RingTimers.CONFIRMATION);
-        if (raiseSeq(token) && awaitsConfirmation) {
+        acknowledgements.endRotation();
+        if (raiseSeq(token) && awaitsConfirmation || receiveWindow.hasUnacknowledged()) {
             awaitConfirmation(nowNs);
         }
     }
@@ -213,7 +220,7 @@ final class ReservationHandler {
             onSender(ring.myId);
         }
         if (sender.hasBacklog() && !ring.isRep() && !hasNumber(ring.myId)) {
-            beginFrame(ExtensionEnvelope.RESERVATION_REQUEST);
+            ring.beginFrame(control, ExtensionEnvelope.RESERVATION_REQUEST);
             control.putInt(CONTENT, sender.queuedFrames());
             ring.transport.sendToken(ring.rep(), control.segment(), 0, CONTENT + Integer.BYTES);
             ring.transport.flush();
@@ -233,6 +240,7 @@ final class ReservationHandler {
                 if (!sender.sendReserved(seq, nowNs)) {
                     return hasSent;
                 }
+                acknowledgements.await(seq, seq);
                 hasSent = true;
             }
         }
@@ -264,6 +272,7 @@ final class ReservationHandler {
             final int end = SequenceNumbers.less(limit, table.last(entry)) ? limit : table.last(entry);
             final int seq = nextUnused(entry, ring.myId);
             if (SequenceNumbers.lessOrEqual(seq, end)) {
+                acknowledgements.onSkipSent(receiveWindow.highSeq());
                 sender.skip(seq, table.ownerCount(entry), (end - seq) / table.ownerCount(entry) + 1, nowNs);
             }
         }
@@ -296,6 +305,9 @@ final class ReservationHandler {
         table.prune(receiveWindow.aru());
         if (!McastMessage.isSkip(frame)) {
             onSender(McastMessage.systemFrom(frame));
+        }
+        if (isParked()) {
+            acknowledgements.onMessage(frame);
         }
         return isParked() || table.size() > 0;
     }
@@ -357,11 +369,12 @@ final class ReservationHandler {
         if (hasNumber(nodeId)) {
             return false;
         }
+        // A refused node must own the next reservation, which may again take all the credit.
+        policy.onRequest(nodeId);
         if (table.isFull() || credit <= 0) {
             credit = REFUSED;
             return false;
         }
-        policy.onRequest(nodeId);
         if (policy.ownerCount() == 0) {
             reserve(Math.clamp(count, 1, rangeLength()), 1);
         } else if (hasPreferredOwners()) {
@@ -394,8 +407,9 @@ final class ReservationHandler {
     private boolean hasPreferredOwners() {
         final int count = policy.ownerCount();
         boolean isSame = table.size() > 0 && table.ownerCount(table.size() - 1) == count;
+        final int[] owners = policy.owners();
         for (int i = 0; isSame && i < count; i++) {
-            isSame = table.positionOf(table.size() - 1, policy.senders()[i]) >= 0;
+            isSame = table.positionOf(table.size() - 1, owners[i]) >= 0;
         }
         return isSame;
     }
@@ -407,7 +421,7 @@ final class ReservationHandler {
 
     private void reserve(final int length, final int ownerCount) {
         final int end = table.end(receiveWindow.highSeq());
-        table.add(end + 1, end + length, policy.senders(), ownerCount);
+        table.add(end + 1, end + length, policy.owners(), ownerCount);
         announce(length);
     }
 
@@ -435,17 +449,12 @@ final class ReservationHandler {
     }
 
     private void sendGrant(final int nodeId) {
-        beginFrame(ExtensionEnvelope.RESERVATION_GRANT);
+        ring.beginFrame(control, ExtensionEnvelope.RESERVATION_GRANT);
         ring.transport.sendToken(nodeId, control.segment(), 0, table.encode(control, CONTENT));
         ring.transport.flush();
     }
 
-    private void beginFrame(final int type) {
-        ExtensionEnvelope.beginFrame(control, ring.myId, type);
-        control.putRingId(RING_ID, ring.rep(), ring.seq());
-    }
-
     private boolean isForThisRing(final Frame frame) {
-        return isActive() && frame.length() >= CONTENT + Integer.BYTES && ring.isMyRing(frame, RING_ID);
+        return isActive() && ring.isMyFrame(frame, CONTENT + Integer.BYTES);
     }
 }

@@ -8,7 +8,7 @@ import org.gatun.engine.totem.srp.wire.ReservationTable;
  *
  * <pre>
  *  recent senders         owners           a message is delivered everywhere
- *  one, or one at a time  the last sender  after D, and at its sender at once
+ *  one, or one at a time  the last sender  after D, and at its sender after 2 D
  *  two to five            all of them      within 2 D
  *  more                   none             after 3 D: each sender requests its numbers
  * </pre>
@@ -26,6 +26,8 @@ final class ReservationPolicy {
     private final int[] senders = new int[ReservationTable.OWNERS_MAX + 1];
     /** The value of {@link #messages} when each of {@link #senders} was last seen. */
     private final long[] seenAt = new long[senders.length];
+
+    private final int[] owners = new int[ReservationTable.OWNERS_MAX];
 
     private long messages;
     /** The consecutive messages of the latest sender and of the one before it, up to {@link #BURST}. */
@@ -61,7 +63,7 @@ final class ReservationPolicy {
         seenAt[0] = messages;
     }
 
-    /** Returns how many of the first {@link #senders()} should own the next reservation: 0 to 5. */
+    /** Returns how many of the last senders should own the next reservation: 0 to 5. */
     int ownerCount() {
         if (run == BURST || previousRun == BURST) {
             return 1;
@@ -73,8 +75,21 @@ final class ReservationPolicy {
         return count == senders.length ? 0 : count;
     }
 
-    /** Returns the last senders, the latest first. The caller must not modify the array. */
-    int[] senders() {
-        return senders;
+    /**
+     * Returns an array that starts with the {@link #ownerCount()} owners, or with the latest sender if there are none. They
+     * are in ring order from the latest sender, so that the members that skip for a message are those that would have to
+     * acknowledge it. The array is valid until the next call.
+     */
+    int[] owners() {
+        final int count = Math.max(1, ownerCount());
+        for (int i = 0; i < count; i++) {
+            // Flipping the sign bit makes the sort unsigned.
+            owners[i] = senders[i] - senders[0] ^ Integer.MIN_VALUE;
+        }
+        Arrays.sort(owners, 0, count);
+        for (int i = 0; i < count; i++) {
+            owners[i] = (owners[i] ^ Integer.MIN_VALUE) + senders[0];
+        }
+        return owners;
     }
 }

@@ -178,6 +178,7 @@ public final class SingleRing implements TransportListener {
                         }
                     }
                     case ExtensionEnvelope.PROBE -> membership.onProbe(frame, nowNs);
+                    case ExtensionEnvelope.ACKNOWLEDGEMENT -> tokenHandler.onAcknowledgement(frame, nowNs);
                     case ExtensionEnvelope.RESERVATION_REQUEST -> tokenHandler.onReservationRequest(frame, nowNs);
                     case ExtensionEnvelope.RESERVATION_GRANT -> tokenHandler.onReservationGrant(frame, nowNs);
                     default -> {
@@ -354,7 +355,8 @@ public final class SingleRing implements TransportListener {
 
     /** Replaces the rule by which this node decides whether to give up its quorum at the fencing deadline. */
     public void updateQuorumRule(final QuorumRule rule) {
-        membership.deadline.setRule(rule);
+        ring.updateQuorumRule(rule);
+        tokenHandler.onQuorumRuleChanged();
     }
 
     /** Requests one {@link RingListener#onTokenSent} call at the next token visit. */

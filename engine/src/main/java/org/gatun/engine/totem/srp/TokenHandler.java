@@ -42,6 +42,7 @@ final class TokenHandler implements OrfTokenSource {
     private final Membership membership;
     private final Recovery recovery;
     private final LastToken lastToken;
+    private final Acknowledgements acknowledgements;
     private final ReservationHandler reservations;
     private final OrfToken token;
     private final Frame control;
@@ -95,10 +96,15 @@ final class TokenHandler implements OrfTokenSource {
         this.membership = membership;
         this.recovery = recovery;
         this.lastToken = ring.lastToken;
-        this.reservations = new ReservationHandler(ring, receiveWindow, sender);
+        this.acknowledgements = new Acknowledgements(ring, receiveWindow);
+        this.reservations = new ReservationHandler(ring, receiveWindow, sender, acknowledgements);
         this.token = new OrfToken(ring.options.arena().allocate(OrfToken.LENGTH_MAX, 8));
         this.control = new Frame(
                 ring.options.arena().allocate(MergeDetectMessage.LENGTH + ExtensionEnvelope.CAPABILITIES_LENGTH, 8));
+    }
+
+    void onQuorumRuleChanged() {
+        acknowledgements.chooseWitnesses();
     }
 
     void requestCallback() {
@@ -158,6 +164,7 @@ final class TokenHandler implements OrfTokenSource {
             }
             return;
         }
+        final boolean awaitedAcknowledgement = receiveWindow.hasUnacknowledged();
         if (isOurs) {
             reservations.onToken(token, nowNs);
         } else if (ring.usesReservations()) {
@@ -183,6 +190,9 @@ final class TokenHandler implements OrfTokenSource {
         ring.transport.discardPendingSends();
         if (ring.state() == RingState.OPERATIONAL) {
             receiveWindow.updateSafeEnd(token.aru, passedAru);
+            if (awaitedAcknowledgement) {
+                receiveWindow.deliver();
+            }
             receiveWindow.freeMessages(token.aru, lastAru);
         }
         accept(isHolder, nowNs);
@@ -220,9 +230,8 @@ final class TokenHandler implements OrfTokenSource {
         lastAru = token.aru;
         lastAruAddr = token.aruAddr;
         // Without a busy member, the token has been parked or soon will be.
-        final boolean mayHaveBeenHeld = holdExpected
-                || reservations.isParked()
-                || ring.usesReservations() && ring.state() == RingState.OPERATIONAL && token.rotations == 0;
+        final boolean mayHaveBeenHeld =
+                holdExpected || reservations.isParked() || reservations.isActive() && token.rotations == 0;
         sender.beginVisit(token, mayHaveBeenHeld, nowNs);
 
         ring.lossRecovery.onToken(token.delays, nowNs);
@@ -275,6 +284,7 @@ final class TokenHandler implements OrfTokenSource {
             // Install only after the token has been passed on, so that delivery to the application does not delay it.
             membership.install(nowNs);
             lastAru = ring.firstSeq();
+            acknowledgements.chooseWitnesses();
         }
         if (reservations.isParked()) {
             holdExpected = hold || !ring.isRep();
@@ -439,6 +449,7 @@ final class TokenHandler implements OrfTokenSource {
     /** Stores the token, and then forwards or keeps it, according to {@code next}. */
     private void endVisit(final TokenState next, final long nowNs) {
         reservations.endVisit(token, next == TokenState.PASSED, nowNs);
+        acknowledgements.beginRotation();
         demand = reservations.isParked() && sender.hasBacklog() ? Demand.NEW : Demand.NONE;
         lastToken.store(ring.successor(), token.encoded, token.encode(ring.myId));
         if (ring.state() == RingState.OPERATIONAL
@@ -501,11 +512,8 @@ final class TokenHandler implements OrfTokenSource {
         ring.network.onLossSuspected();
         // Members that expect the token to be parked run no timer, so only a request makes them retransmit it. The
         // retransmission below changes the stored token's rotations.
-        final boolean membersExpectParking = ring.isRep()
-                && ring.usesReservations()
-                && ring.state() == RingState.OPERATIONAL
-                && lastToken.decodeInto(token)
-                && token.rotations == 0;
+        final boolean membersExpectParking =
+                ring.isRep() && reservations.isActive() && lastToken.decodeInto(token) && token.rotations == 0;
         if (!ring.hasCTiming() || ring.successor() != ring.rep() || requested) {
             lastToken.retransmitEarly();
         }
@@ -526,11 +534,20 @@ final class TokenHandler implements OrfTokenSource {
 
     /** Returns whether {@link #doWork} is due. */
     boolean hasWork() {
-        return demand == Demand.NEW;
+        return demand == Demand.NEW || acknowledgements.areDue();
     }
 
-    /** Acts on {@link #requestSend}, after the caller has queued its messages. */
+    /** Acts on {@link #requestSend}, after the caller has queued its messages, and sends acknowledgements. */
     void doWork(final long nowNs) {
+        if (demand == Demand.NEW) {
+            send(nowNs);
+        }
+        if (acknowledgements.areDue()) {
+            acknowledgements.send();
+        }
+    }
+
+    private void send(final long nowNs) {
         demand = Demand.WAITING;
         if (!reservations.isParked()) {
             cancelHold(nowNs);
@@ -565,6 +582,7 @@ final class TokenHandler implements OrfTokenSource {
      * still the same visit, and the token timeout keeps running from its start.
      */
     private void continueVisit(final long nowNs) {
+        final boolean wasHeld = lastToken.state().isHeld();
         lastToken.enter(TokenState.VISITING);
         if (ring.state() != RingState.OPERATIONAL || !lastToken.decodeInto(token)) {
             lastToken.enter(TokenState.NONE);
@@ -579,7 +597,11 @@ final class TokenHandler implements OrfTokenSource {
         }
         if (!ring.tokenTimers.isLate(nowNs)) {
             final int sent = sender.sentOnVisit();
+            final int next = token.seq + 1;
             sender.sendMessages(token, Math.max(0, sender.allowed(token) - sent), sent, nowNs);
+            if (wasHeld && sender.hasSentNew()) {
+                acknowledgements.await(next, token.seq);
+            }
         }
         updateAru();
         // If the visit sent nothing, the token will be held again.
@@ -656,6 +678,13 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
+    void onAcknowledgement(final Frame frame, final long nowNs) {
+        if (reservations.isActive() && receiveWindow.hasUnacknowledged()) {
+            acknowledgements.onAcknowledgement(frame);
+            skipAndDeliver(nowNs);
+        }
+    }
+
     void onReservationRequest(final Frame frame, final long nowNs) {
         if (!reservations.isRequest(frame)) {
             return;
@@ -674,7 +703,7 @@ final class TokenHandler implements OrfTokenSource {
             return;
         }
         if (reservations.canSend()) {
-            doWork(nowNs);
+            send(nowNs);
         } else {
             skipAndDeliver(nowNs);
         }

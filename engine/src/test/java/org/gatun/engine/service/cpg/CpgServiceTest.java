@@ -60,6 +60,30 @@ final class CpgServiceTest {
     }
 
     @Test
+    void shouldHoldEventsInOrderUntilTheNextSynchronisationAndDropThoseOfAClosedConnection() {
+        formRing();
+        final CpgClient sender = joined(two, 200, "g");
+        final CpgClient other = joined(two, 201, "g");
+        final CpgClient closed = joined(two, 202, "g");
+        final CpgClient remote = joined(one, 100, "g");
+        List.of(sender, other, closed).forEach(CpgClient::events);
+        secondService.holdEvents();
+        sender.multicast("a");
+        sender.multicast("a");
+        sender.multicast("b");
+        ring.run();
+        closed.disconnect();
+        ring.run();
+        assertEquals(List.of(), sender.events());
+        secondService.releaseEvents();
+        final List<String> expected = remote.events();
+        assertEquals(4, expected.size());
+        assertEquals(expected, sender.events());
+        assertEquals(expected, other.events());
+        assertEquals(List.of(), closed.events());
+    }
+
+    @Test
     void shouldMeasureTheRecentTrafficOfAGroupWithoutLocalMembers() {
         formRing();
         final CpgClient sender = joined(one, 100, "g");

@@ -26,7 +26,7 @@ final class FencingDeadlineTest {
     private static final Predicate<ScriptedRing.Hop> NODES_1_AND_2_CUT_OFF = hop -> hop.from() <= 2 != hop.to().id <= 2;
 
     /** One vote for each node, and some for a quorum device. */
-    private record Majority(int nodes, int deviceVotes) implements QuorumRule {
+    record Majority(int nodes, int deviceVotes) implements QuorumRule {
         @Override
         public Outcome apply(final int[] partition) {
             if (2 * partition.length > nodes + deviceVotes) {

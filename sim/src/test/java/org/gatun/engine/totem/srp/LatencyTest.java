@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedNode;
@@ -22,8 +24,8 @@ final class LatencyTest {
     private static final int MESSAGES = 1000;
     private static final long US = 1000;
 
-    /** Latencies in microseconds, from the send to the delivery at the sender and at the last member. */
-    private record Latencies(List<Long> own, List<Long> all) {
+    /** Latencies in microseconds, from the send to the delivery at the last receiver, and at the last member. */
+    private record Latencies(List<Long> others, List<Long> all) {
         static long percentile(final List<Long> values, final int percent) {
             return values.stream().sorted().toList().get(values.size() * percent / 100);
         }
@@ -37,6 +39,7 @@ final class LatencyTest {
         cluster.runUntil(
                 "one ring", 20_000, all -> all.nodes.stream().allMatch(node -> node.ring.members().length == nodes));
         cluster.run(1000);
+        cluster.nodes.forEach(node -> node.ring.updateQuorumRule(new FencingDeadlineTest.Majority(nodes, 0)));
         cluster.nodes.forEach(node -> node.gathers.clear());
         cluster.nodes.forEach(ScriptedNode::takeEvents);
         return cluster;
@@ -47,12 +50,12 @@ final class LatencyTest {
         final Random random = new Random(1);
         final long[] sentNs = new long[MESSAGES];
         final long[] lastNs = new long[MESSAGES];
-        final List<Long> own = new ArrayList<>();
+        final long[] othersUs = new long[MESSAGES];
         cluster.recording = false;
         cluster.onDelivery = (node, sender, value) -> {
             lastNs[value] = cluster.nowNs();
-            if (node == sender) {
-                own.add((cluster.nowNs() - sentNs[value]) / US);
+            if (node != sender) {
+                othersUs[value] = (cluster.nowNs() - sentNs[value]) / US;
             }
         };
         for (int i = 0; i < MESSAGES; i++) {
@@ -68,7 +71,7 @@ final class LatencyTest {
             assertEquals(cluster.node(1).events, node.events);
         }
         return new Latencies(
-                own,
+                LongStream.of(othersUs).boxed().toList(),
                 IntStream.range(0, MESSAGES)
                         .mapToObj(i -> (lastNs[i] - sentNs[i]) / US)
                         .toList());
@@ -116,10 +119,12 @@ final class LatencyTest {
 
     @ParameterizedTest
     @CsvSource({"3, 500, 50", "8, 500, 50", "16, 500, 50", "32, 500, 50", "32, 100, 200", "8, 2000, 2"})
-    void shouldDeliverOwnMessagesWithinThreeHopsWhateverTheRingSize(
+    void shouldDeliverWithinThreeHopsAndToTheSenderWithinFourWhateverTheRingSize(
             final int nodes, final int delayUs, final int perSecond) {
         try (ScriptedRing cluster = ring(nodes, delayUs)) {
-            assertAtMost(3L * delayUs, measure(cluster, perSecond, false).own, 50);
+            final Latencies latencies = measure(cluster, perSecond, false);
+            assertAtMost(3L * delayUs, latencies.others, 50);
+            assertAtMost(4L * delayUs, latencies.all, 50);
         }
     }
 
@@ -157,13 +162,25 @@ final class LatencyTest {
         }
     }
 
-    /** Messages count as 1000 bytes, so they take most of the line rate of node 2. */
     @ParameterizedTest
     @ValueSource(ints = {6, 8})
     void shouldNotCongestASlowLinkWithRetransmissions(final int perSecond) {
+        assertSlowLinkLatency(perSecond, QuorumRule.NONE, 1.25);
+    }
+
+    /** The acknowledgements for node 2 wait in the same queue as the messages, and it delivers nothing meanwhile. */
+    @ParameterizedTest
+    @ValueSource(ints = {6, 8})
+    void shouldWaitForTheQueueOfASlowLinkAtMostTwice(final int perSecond) {
+        assertSlowLinkLatency(perSecond, new FencingDeadlineTest.Majority(3, 0), 2);
+    }
+
+    /** Messages count as 1000 bytes, so they take most of the line rate of node 2. */
+    private static void assertSlowLinkLatency(final int perSecond, final QuorumRule rule, final double ratio) {
         final List<Long> p90 = new ArrayList<>();
         for (final int[] corosyncNodes : new int[][] {{1, 2, 3}, {}}) {
             try (ScriptedRing cluster = ring(3, 100, corosyncNodes)) {
+                cluster.nodes.forEach(node -> node.ring.updateQuorumRule(rule));
                 final AtomicLong busyUntilNs = new AtomicLong();
                 cluster.queueingNs = (to, bytes) -> {
                     if (to.id != 2) {
@@ -179,7 +196,7 @@ final class LatencyTest {
                 p90.add(Latencies.percentile(measure(cluster, perSecond, false).all, 90));
             }
         }
-        assertTrue(p90.getLast() < 1.25 * p90.getFirst(), p90::toString);
+        assertTrue(p90.getLast() < ratio * p90.getFirst(), p90::toString);
     }
 
     @Test

@@ -46,6 +46,7 @@ final class ReservationTest {
         cluster.run(2000);
         for (final ScriptedNode node : cluster.nodes) {
             assertEquals(cluster.nodes.size(), node.ring.members().length);
+            node.ring.updateQuorumRule(new FencingDeadlineTest.Majority(cluster.nodes.size(), 0));
             node.takeEvents();
             node.gathers.clear();
         }
@@ -87,6 +88,15 @@ final class ReservationTest {
         return Math.ceilDiv(cluster.nowNs() - startNs, cluster.latencyNs);
     }
 
+    /** Like {@link #hops}, but does not count the sender's wait for an acknowledgement. */
+    private long hopsToOthers(final ScriptedRing cluster, final int sender) {
+        final long startNs = cluster.nowNs();
+        final long[] lastNs = {startNs};
+        cluster.onDelivery = (node, _, _) -> lastNs[0] = node == sender ? lastNs[0] : cluster.nowNs();
+        hops(cluster, sender);
+        return Math.ceilDiv(lastNs[0] - startNs, cluster.latencyNs);
+    }
+
     /** Sends a message on the idle ring and returns the milliseconds until all members have delivered it. */
     private long wake(final ScriptedRing cluster, final int sender) {
         cluster.run(IDLE_MS);
@@ -117,18 +127,19 @@ final class ReservationTest {
         return bytes[3] == TotemHeader.HOLD_CANCEL ? ExtensionEnvelope.frameType(frame(bytes)) : ExtensionEnvelope.NONE;
     }
 
+    private static boolean isAcknowledgement(final byte[] bytes) {
+        return envelope(bytes) == ExtensionEnvelope.ACKNOWLEDGEMENT;
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void shouldDeliverToASoleSenderAtOnceAndToTheOthersAfterOneHop(final int sender) {
+    void shouldDeliverToTheOthersAfterOneHopAndToASoleSenderAfterTwo(final int sender) {
         try (ScriptedRing cluster = ring(3)) {
             takeTurns(cluster, 1, 2, 3, sender, sender, sender, sender);
             cluster.run(60_000);
-            final ScriptedNode node = cluster.node(sender);
-            node.send(++messages);
-            cluster.runNs(1);
-            assertEquals(sender + ":" + messages, node.events.getLast());
+            assertEquals(2, hops(cluster, sender));
             cluster.run(100);
-            assertEquals(1, hops(cluster, sender));
+            assertEquals(1, hopsToOthers(cluster, sender));
             assertSameRingAndOrder(cluster);
         }
     }
@@ -140,9 +151,9 @@ final class ReservationTest {
             takeTurns(cluster, 2, 2, 2, 2);
             for (final int sender : new int[] {3, 4, 2, 1, 3}) {
                 cluster.run(IDLE_MS);
-                assertTrue(hops(cluster, sender) <= 3);
+                assertTrue(hopsToOthers(cluster, sender) <= 3);
                 for (int i = 0; i < 5; i++) {
-                    assertEquals(1, hops(cluster, sender));
+                    assertEquals(1, hopsToOthers(cluster, sender));
                 }
             }
             assertSameRingAndOrder(cluster);
@@ -158,8 +169,8 @@ final class ReservationTest {
             }
             cluster.run(100);
             hops(cluster, 2);
-            assertEquals(1, hops(cluster, 3));
-            assertEquals(1, hops(cluster, 2));
+            assertEquals(1, hopsToOthers(cluster, 3));
+            assertEquals(1, hopsToOthers(cluster, 2));
         }
     }
 
@@ -171,8 +182,99 @@ final class ReservationTest {
             hops(cluster, 2);
             cluster.run(600);
             assertEquals(3, cluster.sent(from, TotemHeader.ORF_TOKEN).size());
-            assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
+            assertTrue(cluster.sent(from, TotemHeader.HOLD_CANCEL).stream()
+                    .allMatch(sent -> isAcknowledgement(sent.bytes())));
             assertEquals(1, cluster.sent(from, TotemHeader.MERGE_DETECT).size());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1", "3, 1", "4, 2", "5, 2", "8, 4"})
+    void shouldAcknowledgeASoleSenderByJustEnoughMembersForAMajority(final int size, final int acknowledgements) {
+        try (ScriptedRing cluster = ring(size)) {
+            takeTurns(cluster, 2, 2, 2, 2);
+            assertEquals(acknowledgements, countAcknowledgements(cluster, 2));
+        }
+    }
+
+    @Test
+    void shouldNotAcknowledgeAMessageForWhichItSkips() {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, 1, 2, 3, 1, 2, 3);
+            assertEquals(1, countAcknowledgements(cluster, 1));
+            assertEquals(0, countAcknowledgements(cluster, 3));
+        }
+    }
+
+    private long countAcknowledgements(final ScriptedRing cluster, final int sender) {
+        final int from = cluster.wire.size();
+        assertEquals(2, hops(cluster, sender));
+        cluster.run(100);
+        return cluster.sent(from, TotemHeader.HOLD_CANCEL).stream()
+                .filter(sent -> isAcknowledgement(sent.bytes()))
+                .count();
+    }
+
+    @Test
+    void shouldDeliverAfterASecondRotationIfAcknowledgementsAreLost() {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, 2, 2, 2, 2);
+            cluster.loss = hop -> isAcknowledgement(hop.bytes());
+            final int from = cluster.wire.size();
+            assertTrue(hops(cluster, 2) * cluster.latencyNs <= REPAIRED_MS * ScriptedRing.MS);
+            cluster.run(100);
+            assertEquals(6, cluster.sent(from, TotemHeader.ORF_TOKEN).size());
+        }
+    }
+
+    /** With {@code lms}, the device has two votes, and may give them to node 3. */
+    @Test
+    void shouldWaitForEnoughMembersToBeQuorateWithoutTheQuorumDevice() {
+        try (ScriptedRing cluster = ring(3)) {
+            cluster.nodes.forEach(node -> node.ring.updateQuorumRule(new FencingDeadlineTest.Majority(3, 2)));
+            takeTurns(cluster, 2, 2, 2, 2);
+            assertEquals(2, countAcknowledgements(cluster, 2));
+            cluster.node(2).takeEvents();
+            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+            cluster.node(2).send(1);
+            cluster.run(IDLE_MS);
+            assertEquals(List.of(), cluster.node(2).events);
+        }
+    }
+
+    @Test
+    void shouldNotWaitIfItIsQuorateAlone() {
+        try (ScriptedRing cluster = ring(2)) {
+            cluster.nodes.forEach(node -> node.ring.updateQuorumRule(new FencingDeadlineTest.Majority(1, 0)));
+            takeTurns(cluster, 2, 2, 2, 2);
+            assertEquals(1, hops(cluster, 2));
+            assertFalse(cluster.wire.stream().anyMatch(sent -> isAcknowledgement(sent.bytes())));
+        }
+    }
+
+    @Test
+    void shouldIgnoreAnAcknowledgementOfAnotherRing() {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, 2, 2, 2, 2);
+            final byte[] stale = cluster.sent(0, TotemHeader.HOLD_CANCEL).reversed().stream()
+                    .map(ScriptedRing.Sent::bytes)
+                    .filter(ReservationTest::isAcknowledgement)
+                    .findFirst()
+                    .orElseThrow();
+            frame(stale).putInt(ExtensionEnvelope.RING_BODY, frame(stale).getInt(ExtensionEnvelope.RING_BODY) + 1);
+            final byte[] current = stale.clone();
+            stale[ExtensionEnvelope.BODY + Integer.BYTES]--;
+            final ScriptedNode node = cluster.node(2);
+            node.takeEvents();
+            cluster.loss = hop -> true;
+            node.send(1);
+            cluster.run(1);
+            node.inject(stale);
+            cluster.run(1);
+            assertEquals(List.of(), node.events);
+            node.inject(current);
+            cluster.run(1);
+            assertEquals(List.of("2:1"), node.events);
         }
     }
 
@@ -321,17 +423,16 @@ final class ReservationTest {
         }
     }
 
-    /**
-     * pmxcfs takes its own delivery for a completed write, which is lost if the node is in a minority. In C corosync that
-     * can happen to one token visit, up to one hold after the partition.
-     */
+    /** A message that is numbered in this ring reaches no other node if they have formed the next one without it. */
     @ParameterizedTest
     @CsvSource({"1, 0, 3", "2, 0, 3", "1, 900, 0", "2, 900, 0"})
-    void shouldSoonStopDeliveringToASoleSenderThatIsCutOff(final int sender, final int silenceMs, final int most) {
+    void shouldDeliverNothingAndSoonStopNumberingAtASoleSenderThatIsCutOff(
+            final int sender, final int silenceMs, final int most) {
         try (ScriptedRing cluster = ring(3)) {
             takeTurns(cluster, sender, sender, sender, sender);
             final ScriptedNode node = cluster.node(sender);
             node.takeEvents();
+            node.clearStatistics();
             cluster.loss = hop -> hop.from() == sender || hop.to() == node;
             cluster.run(silenceMs);
             for (int i = 0; i < 1000; i++) {
@@ -339,7 +440,8 @@ final class ReservationTest {
                 cluster.run(1);
             }
             assertEquals(RingState.OPERATIONAL, node.ring.state());
-            assertEquals(most, node.events.size());
+            assertEquals(List.of(), node.events);
+            assertEquals(most, node.statistic("engine.reserved_frames"));
         }
     }
 
@@ -356,9 +458,11 @@ final class ReservationTest {
             cluster.run(20_000);
             cluster.loss = hop -> true;
             node.discardPending();
+            final int from = cluster.wire.size();
             node.send(new int[count]);
             node.resume(true);
-            assertFalse(node.events.contains(sender + ":0"));
+            assertTrue(
+                    cluster.sent(from, TotemHeader.MCAST).stream().allMatch(sent -> ScriptedRing.isSkip(sent.bytes())));
         }
     }
 
@@ -508,7 +612,7 @@ final class ReservationTest {
             cluster.node(2).send(new int[1000]);
             cluster.run(100);
             assertTrue(cluster.node(2).statistic("engine.reserved_frames") <= 2 * 17);
-            assertEquals(1, hops(cluster, 2));
+            assertEquals(1, hopsToOthers(cluster, 2));
             assertSameRingAndOrder(cluster);
         }
     }

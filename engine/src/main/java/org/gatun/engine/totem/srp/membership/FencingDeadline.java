@@ -61,7 +61,7 @@ public final class FencingDeadline {
     private final NodeSet movedOn = new NodeSet();
 
     private State state = State.STOPPED;
-    private QuorumRule rule = QuorumRule.NONE;
+
     private long deadlineNs;
     /** When the next check is due. A late check reveals a pause of this process. */
     private long checkNs;
@@ -89,11 +89,6 @@ public final class FencingDeadline {
         }
         deadlineNs = lastTokenNs + timeoutNs();
         scheduleCheck(nowNs);
-    }
-
-    /** Replaces the rule that says which members are quorate together. */
-    public void setRule(final QuorumRule latest) {
-        rule = latest;
     }
 
     /** Called with a complete commit token, which names the ring that each node comes from. */
@@ -184,7 +179,9 @@ public final class FencingDeadline {
 
     /** Returns whether the members that have moved on can have been quorate. */
     private QuorumRule.Outcome outcomeOfMovedOn() {
-        return rule == QuorumRule.NONE ? QuorumRule.Outcome.LOST : rule.apply(movedOn.toArray());
+        return ring.quorumRule() == QuorumRule.NONE
+                ? QuorumRule.Outcome.LOST
+                : ring.quorumRule().apply(movedOn.toArray());
     }
 
     private boolean mayWait(final long nowNs) {
@@ -197,13 +194,13 @@ public final class FencingDeadline {
                 .map(members::get)
                 .filter(nodeId -> others == QuorumRule.Outcome.LOST || !movedOn.contains(nodeId))
                 .toArray();
-        final QuorumRule.Outcome outcome = rule.apply(present);
+        final QuorumRule.Outcome outcome = ring.quorumRule().apply(present);
         if (present.length == members.size() || outcome == QuorumRule.Outcome.UNCHANGED) {
             return true;
         }
         final long limitNs = deadlineNs + (outcome == QuorumRule.Outcome.DEVICE_DECIDES ? timeoutNs() : 0);
         // The synchronisation of an installed ring waits for the device's decision, within the device's own timeout.
-        final boolean awaitsDevice = rule.hasDevice() && ring.state() == RingState.OPERATIONAL;
+        final boolean awaitsDevice = ring.quorumRule().hasDevice() && ring.state() == RingState.OPERATIONAL;
         return (awaitsDevice ? installedNs : nowNs) - limitNs < 0;
     }
 

@@ -162,6 +162,12 @@ public final class Recovery {
                 "a ring is installed only after its recovery is complete");
         check(transMembers.isSubsetOf(ring.newMembers()), "the transitional members are members of the new ring");
         receiveWindow.unpackRecovered();
+        if (receiveWindow.hasUnacknowledged()) {
+            receiveWindow.acknowledge(oldRing.highSeq());
+            if (!ring.keepsQuorum(transMembers)) {
+                ring.listener.onUnacknowledgedMessages();
+            }
+        }
         receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
         left.setDifference(ring.members(), transMembers);
         joined.setDifference(ring.newMembers(), transMembers);

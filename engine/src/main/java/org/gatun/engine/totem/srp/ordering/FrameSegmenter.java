@@ -28,8 +28,7 @@ import org.gatun.engine.totem.srp.wire.Frame;
  * Confined to the ring thread; does not allocate.
  */
 public final class FrameSegmenter {
-    private static final int RING_ID = ExtensionEnvelope.BODY;
-    private static final int SEQ = RING_ID + Integer.BYTES + Long.BYTES;
+    private static final int SEQ = ExtensionEnvelope.RING_BODY;
     private static final int LENGTH = SEQ + Integer.BYTES;
     private static final int POSITION = LENGTH + Integer.BYTES;
     private static final int BYTES = POSITION + Integer.BYTES;
@@ -81,8 +80,7 @@ public final class FrameSegmenter {
         for (int i = 0; i < segments.length && sendPosition < length; i++) {
             final Frame segment = segments[i];
             final int count = Math.min(capacity, length - sendPosition);
-            ExtensionEnvelope.beginFrame(segment, ring.myId, ExtensionEnvelope.SEGMENT);
-            segment.putRingId(RING_ID, ring.rep(), ring.seq());
+            ring.beginFrame(segment, ExtensionEnvelope.SEGMENT);
             segment.putInt(SEQ, seq);
             segment.putInt(LENGTH, length);
             segment.putInt(POSITION, sendPosition);
@@ -99,7 +97,7 @@ public final class FrameSegmenter {
      * @return the frame that this segment completes, valid until the next call, or null
      */
     public Frame onSegment(final Frame frame) {
-        if (frame.length() <= BYTES || !ring.isMyRing(frame, RING_ID)) {
+        if (!ring.isMyFrame(frame, BYTES + 1)) {
             return null;
         }
         final int seq = frame.getInt(SEQ);

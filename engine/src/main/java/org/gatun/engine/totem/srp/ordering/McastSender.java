@@ -394,7 +394,8 @@ public final class McastSender {
     }
 
     private void multicastNew(final PooledFrame frame, final int seq, final long nowNs) {
-        McastMessage.stamp(frame, seq, globalSeqno++, ring.rep(), ring.seq());
+        final int thisSeqno = McastMessage.isSkip(frame) ? receiveWindow.highSeq() : globalSeqno++;
+        McastMessage.stamp(frame, seq, thisSeqno, ring.rep(), ring.seq());
         receiveWindow.addOwn(seq, frame);
         if (isQuiet(nowNs)) {
             ring.listener.onWithheld(frame.segment(), frame.offset(), frame.length());

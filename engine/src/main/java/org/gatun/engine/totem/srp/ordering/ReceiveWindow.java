@@ -52,6 +52,11 @@ public final class ReceiveWindow {
 
     private int lastRequested;
 
+    /** This node's messages above this number, up to {@link #unacknowledgedEnd}, await acknowledgement. */
+    private int acknowledged;
+
+    private int unacknowledgedEnd;
+
     public ReceiveWindow(final RingContext ring) {
         this.ring = ring;
         this.frames = ring.frames;
@@ -216,7 +221,32 @@ public final class ReceiveWindow {
                 : OrfToken.ENTRIES_MAX;
     }
 
-    /** Delivers messages up to the next gap, or up to a safe message that some member may not have yet. */
+    /** Stops delivery at this node's messages in a range of numbers, above all earlier ranges, until {@link #acknowledge}. */
+    public void addUnacknowledged(final int first, final int last) {
+        acknowledged = hasUnacknowledged() ? acknowledged : first - 1;
+        unacknowledgedEnd = last;
+    }
+
+    public boolean hasUnacknowledged() {
+        return acknowledged != unacknowledgedEnd;
+    }
+
+    /** Returns whether a number is that of a message of this node at which delivery stops. */
+    public boolean isUnacknowledged(final int seq) {
+        final Frame frame = Integer.compareUnsigned(seq - acknowledged - 1, unacknowledgedEnd - acknowledged) < 0
+                ? regular.get(seq)
+                : null;
+        return frame != null && McastMessage.systemFrom(frame) == ring.myId && !McastMessage.isSkip(frame);
+    }
+
+    /** Allows the delivery of this node's messages up to a number. Delivers nothing. */
+    public void acknowledge(final int seq) {
+        acknowledged = SequenceNumbers.less(seq, unacknowledgedEnd)
+                ? SequenceNumbers.max(acknowledged, seq)
+                : unacknowledgedEnd;
+    }
+
+    /** Delivers messages up to the next gap, unacknowledged message, or safe message that some member may not have yet. */
     public void deliver() {
         check(!oldRing.isSaved(), "ordinary delivery stops from the commit until a ring is installed");
         deliver(highSeqReceived, safeEnd, null);
@@ -224,10 +254,12 @@ public final class ReceiveWindow {
 
     /**
      * Returns whether {@link #deliver()} is blocked on a safe message that some member may not have yet. Also true if
-     * this node's own messages have not been passed to it yet.
+     * this node's own messages have not been passed to it yet, but not if an agreed one awaits acknowledgement.
      */
     public boolean isDeliveryBlocked() {
-        return ring.state() == RingState.OPERATIONAL && SequenceNumbers.less(highDelivered, myAru);
+        return ring.state() == RingState.OPERATIONAL
+                && SequenceNumbers.less(highDelivered, myAru)
+                && (!isUnacknowledged(highDelivered + 1) || McastMessage.isSafe(regular.get(highDelivered + 1)));
     }
 
     /**
@@ -256,7 +288,7 @@ public final class ReceiveWindow {
                 continue;
             }
             check(McastMessage.seq(frame) == seq, "messages are delivered in sequence");
-            if (McastMessage.isSafe(frame) && SequenceNumbers.less(heldAfter, seq)) {
+            if (McastMessage.isSafe(frame) && SequenceNumbers.less(heldAfter, seq) || isUnacknowledged(seq)) {
                 return;
             }
             highDelivered = seq;

@@ -6,12 +6,14 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.TransportControl;
 import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 
@@ -48,6 +50,7 @@ public final class RingContext {
     private final NodeSet members = new NodeSet();
     private final NodeSet newMembers = new NodeSet();
     private TotemParameters parameters;
+    private QuorumRule quorumRule = QuorumRule.NONE;
     private RingState state = RingState.OPERATIONAL;
     private int ringRep;
     private long ringSeq;
@@ -85,6 +88,20 @@ public final class RingContext {
 
     public void updateParameters(final TotemParameters changed) {
         parameters = changed;
+    }
+
+    /** Returns the rule that says which members are quorate together. */
+    public QuorumRule quorumRule() {
+        return quorumRule;
+    }
+
+    public void updateQuorumRule(final QuorumRule latest) {
+        quorumRule = latest;
+    }
+
+    /** Returns whether these members are quorate by themselves, or this node has no quorum to lose. Allocates. */
+    public boolean keepsQuorum(final NodeSet partition) {
+        return quorumRule.apply(partition.toArray()) == QuorumRule.Outcome.UNCHANGED;
     }
 
     public RingState state() {
@@ -193,6 +210,17 @@ public final class RingContext {
     /** Returns whether a field of the frame holds the ring {@link #id}. */
     public boolean isMyRing(final Frame frame, final int field) {
         return frame.hasRingId(field, ringRep, ringSeq);
+    }
+
+    /** Starts a Gatun-only frame for the ring {@link #id}. The caller continues at {@link ExtensionEnvelope#RING_BODY}. */
+    public void beginFrame(final Frame frame, final int type) {
+        ExtensionEnvelope.beginFrame(frame, myId, type);
+        frame.putRingId(ExtensionEnvelope.BODY, ringRep, ringSeq);
+    }
+
+    /** Returns whether a frame comes from {@link #beginFrame} in the ring {@link #id}, and has at least the length. */
+    public boolean isMyFrame(final Frame frame, final int length) {
+        return frame.length() >= length && isMyRing(frame, ExtensionEnvelope.BODY);
     }
 
     /** Returns the member of the new ring to which this node forwards the token. */

@@ -59,7 +59,7 @@ public final class RingTimers {
     /** Disarms and returns the timer that expired first, or returns -1 if none has expired. */
     public int pollExpired(final long nowNs) {
         final int timer = earliest();
-        if (timer < 0 || deadlines[timer] - nowNs > 0) {
+        if (timer < 0 || !isDue(timer, nowNs)) {
             return -1;
         }
         cancel(timer);

@@ -42,7 +42,7 @@ public final class TokenTimers {
 
     /**
      * Returns whether the last token is more than a retransmission period old. This node may then be cut off or evicted,
-     * and must number no message, which it would deliver only to itself.
+     * and numbers no message, so that the next ring can deliver it to all members.
      */
     public boolean isLate(final long nowNs) {
         return nowNs - armedNs > ring.parameters().tokenRetransmit() * 1_000_000L;

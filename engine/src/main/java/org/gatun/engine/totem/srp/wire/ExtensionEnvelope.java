@@ -40,10 +40,14 @@ public final class ExtensionEnvelope {
     public static final int LINKS_REQUEST = 12;
     /** Envelope type whose body is the state of the sender's links, as text. */
     public static final int LINKS_REPLY = 13;
+    /** Envelope type by which a member acknowledges the messages that the receiver has sent without the token. */
+    public static final int ACKNOWLEDGEMENT = 14;
 
     static final int HEADER_LENGTH = 8;
     /** Offset of the body in an envelope that is a frame of its own. */
     public static final int BODY = HoldCancelMessage.LENGTH + HEADER_LENGTH;
+    /** Offset of the rest of a body that starts with a ring id: u32 rep, u64 seq. */
+    public static final int RING_BODY = BODY + Integer.BYTES + Long.BYTES;
     /** Length of an envelope that holds only a mask of capabilities. */
     public static final int CAPABILITIES_LENGTH = HEADER_LENGTH + Integer.BYTES;
 

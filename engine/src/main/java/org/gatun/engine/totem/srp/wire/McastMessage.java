@@ -7,7 +7,7 @@ package org.gatun.engine.totem.srp.wire;
  *       0    13  header       struct  {@link TotemHeader}, nodeid = originator
  *      13     4  system_from  u32     originator again
  *      17     4  seq          u32     sequence number in the ring
- *      21     4  this_seqno   u32     counts all mcasts of the sender; ignored by receivers
+ *      21     4  this_seqno   u32     counts all mcasts of the sender, and is ignored; in a skip, its cause
  *      25    12  ring_id      struct  u32 rep, u64 seq
  *      37     4  node_id      u32     0; in a skip, u16 stride and u16 count
  *      41     4  guarantee    u32     2 safe, 4 owed, 8 skip; C nodes have 0 and 1 here and ignore it
@@ -17,7 +17,7 @@ package org.gatun.engine.totem.srp.wire;
  * all support that. A message of an old ring is <em>owed</em> if other nodes may have delivered it. It must then be
  * delivered even if an earlier message is missing and its sender is not in the transitional configuration. A
  * <em>skip</em> has no payload, and gives up {@code count} reserved numbers: its own, and the next ones
- * at intervals of {@code stride}.
+ * at intervals of {@code stride}. Its <em>cause</em> is the highest number that its sender had received.
  *
  * <p>Source: corosync exec/totemsrp.c, struct mcast.
  */
@@ -87,6 +87,10 @@ public final class McastMessage {
         frame.putShort(NODE_ID, stride);
         frame.putShort(NODE_ID + Short.BYTES, count);
         frame.putInt(GUARANTEE, SKIP);
+    }
+
+    public static int skipCause(final Frame frame) {
+        return frame.getInt(THIS_SEQNO);
     }
 
     public static int skipStride(final Frame frame) {

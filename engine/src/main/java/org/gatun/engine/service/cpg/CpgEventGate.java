@@ -1,0 +1,63 @@
+package org.gatun.engine.service.cpg;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import org.gatun.engine.service.MessageWriter;
+
+/**
+ * Sends events to cpg clients, or queues them while it is closed. It is closed from the end of a ring with
+ * unacknowledged messages of this node until the next synchronisation has reported the quorum. Such a ring has little to
+ * deliver, because its token was idle. Does not allocate while it is open. Not thread-safe.
+ */
+final class CpgEventGate {
+    private record Event(CpgConnection connection, MemorySegment bytes, int headLength) {}
+
+    private final ArrayDeque<Event> queued = new ArrayDeque<>();
+    private boolean isClosed;
+
+    void close() {
+        isClosed = true;
+    }
+
+    /** Sends the queued events, in order. */
+    void open() {
+        isClosed = false;
+        for (Event event = queued.poll(); event != null; event = queued.poll()) {
+            final int bodyLength = (int) event.bytes.byteSize() - event.headLength;
+            event.connection.session.event(event.bytes, 0, event.headLength, event.bytes, event.headLength, bodyLength);
+        }
+    }
+
+    /** Drops the events of a client that has disconnected. */
+    void discard(final CpgConnection connection) {
+        queued.removeIf(event -> event.connection == connection);
+    }
+
+    /** Sends or queues an event that consists of a head, with its header, and a possibly empty body. */
+    void send(
+            final CpgConnection connection,
+            final MessageWriter head,
+            final MemorySegment body,
+            final long offset,
+            final int length) {
+        if (!isClosed) {
+            connection.session.event(head.segment(), 0, head.length(), body, offset, length);
+            return;
+        }
+        final Event last = queued.peekLast();
+        final int total = head.length() + length;
+        // The clients of a group share one copy.
+        if (last != null
+                && last.bytes.byteSize() == total
+                && MemorySegment.mismatch(last.bytes, 0, head.length(), head.segment(), 0, head.length()) < 0
+                && MemorySegment.mismatch(last.bytes, head.length(), total, body, offset, offset + length) < 0) {
+            queued.add(new Event(connection, last.bytes, head.length()));
+        } else {
+            final MemorySegment bytes = Arena.ofAuto().allocate(total, Long.BYTES);
+            MemorySegment.copy(head.segment(), 0, bytes, 0, head.length());
+            MemorySegment.copy(body, offset, bytes, head.length(), length);
+            queued.add(new Event(connection, bytes, head.length()));
+        }
+    }
+}
