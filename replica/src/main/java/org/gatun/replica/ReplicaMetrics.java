@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.gatun.Replica;
 import org.gatun.ReplicaStatus;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The Micrometer meters of a {@link Replica}. Needs the artifact {@code io.micrometer:micrometer-core}. Thread-safe.
@@ -29,6 +30,7 @@ import org.gatun.ReplicaStatus;
  * than the {@linkplain org.gatun.ReplicaOptions#withStallBound stall bound}.
  * </ul>
  */
+@NullMarked
 @SuppressWarnings("exports") // Micrometer is optional, so only the modules that use this class require it.
 public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
     /** Less than any commit takes. The histogram's default minimum of 1 ms is more than a commit on a LAN. */

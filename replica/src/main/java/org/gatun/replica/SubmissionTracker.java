@@ -83,11 +83,11 @@ final class SubmissionTracker {
     }
 
     private void send(final Collection<SubmittedCommand> submissions) {
+        final long firstPending = sent.isEmpty() ? 0 : sent.firstEntry().getKey();
         final List<LogEntry> batch = new ArrayList<>();
         long bytes = 0;
         for (final SubmittedCommand submission : submissions) {
-            final LogEntry entry =
-                    new LogEntry(replica, submission.number, sent.firstEntry().getKey(), submission.command);
+            final LogEntry entry = new LogEntry(replica, submission.number, firstPending, submission.command);
             if (bytes + entry.length() > MAX_BATCH_BYTES) {
                 flush(batch);
                 bytes = 0;
