@@ -347,7 +347,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
     }
 
     private void awaitPacemaker() {
-        pacemakers.awaitOnline(Set.copyOf(MIX.nodeIds()));
+        pacemakers.awaitRecovery(Set.copyOf(MIX.nodeIds()));
         if (!pacemakers.resources().containsKey(RESOURCE)) {
             throw new AssertionError("pacemaker runs its resource on no node");
         }

@@ -140,6 +140,25 @@ public final class PacemakerCluster implements AutoCloseable {
 
     /** Waits until each of the given nodes sees exactly these nodes online, and the cluster has no pending actions. */
     public void awaitOnline(final Set<Integer> expected) {
+        awaitMembers(expected);
+        run(expected.iterator().next(), "crm_resource", "--wait");
+    }
+
+    /** Like {@link #awaitOnline}, after faults that may have killed a node while it was joining. */
+    public void awaitRecovery(final Set<Integer> expected) {
+        awaitMembers(expected);
+        Await.until(
+                "pacemaker has no pending actions",
+                CHANGE.plus(CIB_CALL),
+                () -> {
+                    final CommandRunner.Result result =
+                            tryRun(expected.iterator().next(), "crm_resource", "--wait");
+                    return result.status() == 0 ? Optional.empty() : Optional.of(result.output());
+                },
+                cluster::diagnosis);
+    }
+
+    private void awaitMembers(final Set<Integer> expected) {
         Await.until(
                 "pacemaker sees the nodes " + expected,
                 CHANGE,
@@ -154,15 +173,6 @@ public final class PacemakerCluster implements AutoCloseable {
                         }
                     }
                     return Optional.empty();
-                },
-                cluster::diagnosis);
-        Await.until(
-                "pacemaker has no pending actions",
-                CHANGE.plus(CIB_CALL),
-                () -> {
-                    final CommandRunner.Result result =
-                            tryRun(expected.iterator().next(), "crm_resource", "--wait");
-                    return result.status() == 0 ? Optional.empty() : Optional.of(result.output());
                 },
                 cluster::diagnosis);
     }
