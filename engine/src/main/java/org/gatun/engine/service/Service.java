@@ -50,7 +50,7 @@ public abstract class Service {
     /** Called on orderly engine shutdown. This is the service's last chance to send messages. */
     public void stop() {}
 
-    /** Called if clients must see no further messages until the quorum of the next ring has been reported. */
+    /** Called if clients must see no further messages of this node until the quorum of the next ring has been reported. */
     public void holdEvents() {}
 
     /** Called after each synchronisation, which has reported the quorum. */

@@ -91,6 +91,22 @@ final class CutOffSenderTest implements SimObserver {
         });
     }
 
+    /** A message of several packets makes the representative pass the parked token to its successor. */
+    @Test
+    void shouldReportTheLossOfQuorumFirstIfTheTokenIsUnparkedInTheMinority() {
+        play(new ClusterPlan(1, 5), cluster -> {
+            warmUp(cluster, 2, Senders.ALL);
+            final Fault cut = cluster.begin(
+                    Fault.ofPaths(FaultKind.CUT, Fault.paths(5, (from, to) -> from <= 2 != to <= 2), 0, 0));
+            quorateAtDelivery.remove(2);
+            cluster.host(2).clients.sendBulk(1, 5000);
+            cluster.await("the delivery", () -> quorateAtDelivery.containsKey(2));
+            assertEquals(false, quorateAtDelivery.get(2));
+            cluster.end(cut);
+            awaitAll(cluster);
+        });
+    }
+
     @Test
     void shouldWaitForTheDecisionOfAQuorumDevice() {
         final ClusterPlan plan = new ClusterPlan(1, 2);

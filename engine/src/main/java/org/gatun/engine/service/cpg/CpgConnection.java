@@ -23,6 +23,8 @@ final class CpgConnection {
 
     int pid;
     boolean isFinalised;
+    /** Whether {@link CpgEventGate} queues the events of this client. */
+    boolean isHeld;
     /** Whether the last join has requested the initial ring configuration. */
     boolean wantsInitialTotemConfiguration;
     /** Whether the initial ring configuration has been sent, which happens once per connection. */

@@ -92,7 +92,7 @@ final class CpgDelivery {
                     .putInt(CpgMessages.DELIVER_MESSAGE_LENGTH, length)
                     .putInt(CpgMessages.DELIVER_NODE_ID, nodeId)
                     .putInt(CpgMessages.DELIVER_PID, message.getInt(CpgExecMessages.MULTICAST_PID));
-            send(group, CpgMessages.DELIVER_EVENT, message, CpgExecMessages.MULTICAST_DATA, length);
+            send(group, nodeId, CpgMessages.DELIVER_EVENT, message, CpgExecMessages.MULTICAST_DATA, length);
         }
     }
 
@@ -108,7 +108,7 @@ final class CpgDelivery {
                     .putInt(CpgMessages.PARTIAL_DELIVER_NODE_ID, nodeId)
                     .putInt(CpgMessages.PARTIAL_DELIVER_PID, message.getInt(CpgExecMessages.PARTIAL_PID))
                     .putInt(CpgMessages.PARTIAL_DELIVER_TYPE, message.getInt(CpgExecMessages.PARTIAL_TYPE));
-            send(group, CpgMessages.PARTIAL_DELIVER_EVENT, message, CpgExecMessages.PARTIAL_DATA, length);
+            send(group, nodeId, CpgMessages.PARTIAL_DELIVER_EVENT, message, CpgExecMessages.PARTIAL_DATA, length);
         }
     }
 
@@ -120,11 +120,18 @@ final class CpgDelivery {
 
     /** Completes {@link #head}, and sends it with the data of the message to the group's local clients. */
     private void send(
-            final CpgGroup group, final int id, final MessageReader message, final int data, final int length) {
+            final CpgGroup group,
+            final int nodeId,
+            final int id,
+            final MessageReader message,
+            final int data,
+            final int length) {
         head.putBytes(CpgMessages.EVENT_GROUP, group.nameField).putHeader(id, head.length() + length, CsError.OK);
-
         for (final CpgConnection connection : group.connections) {
             if (connection.receives()) {
+                if (nodeId == context.localNodeId()) {
+                    gate.onOwnMessage(connection);
+                }
                 gate.send(connection, head, message.segment(), message.offsetOf(data), length);
             }
         }

@@ -6,9 +6,10 @@ import java.util.ArrayDeque;
 import org.gatun.engine.service.MessageWriter;
 
 /**
- * Sends events to cpg clients, or queues them while it is closed. It is closed from the end of a ring with
- * unacknowledged messages of this node until the next synchronisation has reported the quorum. Such a ring has little to
- * deliver, because its token was idle. Does not allocate while it is open. Not thread-safe.
+ * Sends events to cpg clients. It is closed from the end of a ring with unacknowledged messages of this node until the next
+ * synchronisation has reported the quorum. A client that gets a message of this node meanwhile has that and all further
+ * events queued. They are the rest of one ring and the changes of its group, as no new message is sent during a
+ * synchronisation. Does not allocate while it is open. Not thread-safe.
  */
 final class CpgEventGate {
     private record Event(CpgConnection connection, MemorySegment bytes, int headLength) {}
@@ -20,10 +21,16 @@ final class CpgEventGate {
         isClosed = true;
     }
 
+    /** Called before a message of this node is sent to a client. */
+    void onOwnMessage(final CpgConnection connection) {
+        connection.isHeld |= isClosed;
+    }
+
     /** Sends the queued events, in order. */
     void open() {
         isClosed = false;
         for (Event event = queued.poll(); event != null; event = queued.poll()) {
+            event.connection.isHeld = false;
             final int bodyLength = (int) event.bytes.byteSize() - event.headLength;
             event.connection.session.event(event.bytes, 0, event.headLength, event.bytes, event.headLength, bodyLength);
         }
@@ -41,7 +48,7 @@ final class CpgEventGate {
             final MemorySegment body,
             final long offset,
             final int length) {
-        if (!isClosed) {
+        if (!connection.isHeld) {
             connection.session.event(head.segment(), 0, head.length(), body, offset, length);
             return;
         }

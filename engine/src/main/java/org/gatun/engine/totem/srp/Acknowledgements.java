@@ -12,8 +12,9 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 
 /**
  * Keeps a node that is cut off from delivering its own messages, which clients such as pmxcfs take for completed writes.
- * C corosync numbers a message only when the token has just arrived. A message that is numbered from a reservation or a
- * held token is <em>unacknowledged</em>, and its sender's delivery stops at it until one of these happens:
+ * C corosync numbers a message only when the token has just arrived. A message that is numbered from a reservation, with
+ * a token that this node has held, or at the first visit after parking is <em>unacknowledged</em>. Its sender's delivery stops
+ * at it until one of these happens:
  * <ul>
  * <li>All of the sender's <em>witnesses</em> have acknowledged it, or a later one. They are its predecessors in the ring,
  * as many as it needs to be quorate without a quorum device. A node that has no quorum to lose needs none.
@@ -67,18 +68,21 @@ final class Acknowledgements {
         Arrays.fill(acknowledged, receiveWindow.highDelivered());
         due.clear();
         witnessed.clear();
+        partition.clear();
+        // A member needs this node if it is not quorate with the members in between.
         for (int distance = 1; distance < members.size(); distance++) {
-            witnessed.add(members.get((position + distance) % members.size()));
-            if (ring.keepsQuorum(witnessed)) {
-                witnessed.remove(witnessed.get(distance - 1));
+            final int successor = members.get((position + distance) % members.size());
+            partition.add(successor);
+            if (ring.keepsQuorum(partition)) {
                 break;
             }
+            witnessed.add(successor);
         }
     }
 
     // ---- the sender
 
-    /** Called when this node has sent these numbers without a token that has just arrived. */
+    /** Called when this node has sent these numbers without a rotating token. */
     void await(final int first, final int last) {
         if (witnesses.size() == 0) {
             return;

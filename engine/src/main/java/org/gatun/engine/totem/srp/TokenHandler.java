@@ -229,9 +229,9 @@ final class TokenHandler implements OrfTokenSource {
         final int aruBefore = lastAru;
         lastAru = token.aru;
         lastAruAddr = token.aruAddr;
+        final boolean wasParked = reservations.isParked();
         // Without a busy member, the token has been parked or soon will be.
-        final boolean mayHaveBeenHeld =
-                holdExpected || reservations.isParked() || reservations.isActive() && token.rotations == 0;
+        final boolean mayHaveBeenHeld = holdExpected || wasParked || reservations.isActive() && token.rotations == 0;
         sender.beginVisit(token, mayHaveBeenHeld, nowNs);
 
         ring.lossRecovery.onToken(token.delays, nowNs);
@@ -248,7 +248,7 @@ final class TokenHandler implements OrfTokenSource {
         if (ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0)) {
             holdExpected = false;
         }
-        sender.sendMessages(token, allowed, retransmitted, nowNs);
+        sendMessages(allowed, retransmitted, wasParked, nowNs);
         updateAru();
         if (hasFailedToReceive(aruBefore, nowNs)) {
             ring.transport.flush();
@@ -303,6 +303,15 @@ final class TokenHandler implements OrfTokenSource {
         if (ring.state() == RingState.RECOVERY && token.retransFlg == 0 && token.aru == token.seq) {
             // Recovery needs only a few more idle rotations, and a small seqno_unchanged_const would hold them up.
             cancelHold(nowNs);
+        }
+    }
+
+    /** Numbers messages with the token. One that has rested may have outlived a partition, and so proves nothing. */
+    private void sendMessages(final int allowed, final int before, final boolean hasRested, final long nowNs) {
+        final int next = token.seq + 1;
+        sender.sendMessages(token, allowed, before, nowNs);
+        if (hasRested && sender.hasSentNew()) {
+            acknowledgements.await(next, token.seq);
         }
     }
 
@@ -597,11 +606,7 @@ final class TokenHandler implements OrfTokenSource {
         }
         if (!ring.tokenTimers.isLate(nowNs)) {
             final int sent = sender.sentOnVisit();
-            final int next = token.seq + 1;
-            sender.sendMessages(token, Math.max(0, sender.allowed(token) - sent), sent, nowNs);
-            if (wasHeld && sender.hasSentNew()) {
-                acknowledgements.await(next, token.seq);
-            }
+            sendMessages(Math.max(0, sender.allowed(token) - sent), sent, wasHeld, nowNs);
         }
         updateAru();
         // If the visit sent nothing, the token will be held again.

@@ -60,7 +60,7 @@ final class CpgServiceTest {
     }
 
     @Test
-    void shouldHoldEventsInOrderUntilTheNextSynchronisationAndDropThoseOfAClosedConnection() {
+    void shouldHoldOnlyTheEventsThatFollowAnOwnMessageUntilTheNextSynchronisation() {
         formRing();
         final CpgClient sender = joined(two, 200, "g");
         final CpgClient other = joined(two, 201, "g");
@@ -68,6 +68,10 @@ final class CpgServiceTest {
         final CpgClient remote = joined(one, 100, "g");
         List.of(sender, other, closed).forEach(CpgClient::events);
         secondService.holdEvents();
+        remote.multicast("early");
+        ring.run();
+        List.of(sender, other, closed, remote)
+                .forEach(client -> assertEquals(1, client.events().size()));
         sender.multicast("a");
         sender.multicast("a");
         sender.multicast("b");
@@ -81,6 +85,9 @@ final class CpgServiceTest {
         assertEquals(expected, sender.events());
         assertEquals(expected, other.events());
         assertEquals(List.of(), closed.events());
+        sender.multicast("c");
+        ring.run();
+        assertEquals(1, sender.events().size());
     }
 
     @Test
