@@ -1,6 +1,10 @@
 package org.gatun.test.interop;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.GarbageSender;
@@ -26,7 +30,19 @@ class MutatedFramesTest extends InvalidDatagramTestBase {
     @Test
     void shouldBeOneRingAgainWhenFramesWereMutated() {
         sendWithoutGrowth(GarbageSender.Kind.ANY, 20);
-        cluster().awaitRing(nodes(), Cluster.FORMATION);
+        // A broken ring is still reported until its timeouts expire. One that delivers a marker afterwards is alive.
+        final AtomicInteger markers = new AtomicInteger();
+        Await.until(
+                "a ring that works",
+                Cluster.FORMATION,
+                () -> {
+                    final String ring = cluster().awaitRing(nodes(), Cluster.FORMATION);
+                    group().mark(target().nodeId(), "probe" + markers.incrementAndGet(), List.of(target().nodeId()));
+                    return ring.equals(cluster().awaitRing(nodes(), Cluster.FORMATION))
+                            ? Optional.empty()
+                            : Optional.of("the ring " + ring + " has ended");
+                },
+                cluster()::diagnosis);
         group().awaitMembers(nodes());
         assertMessagesFlow("after");
     }
