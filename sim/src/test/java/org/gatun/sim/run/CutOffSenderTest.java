@@ -36,7 +36,8 @@ final class CutOffSenderTest implements SimObserver {
     /** Longer than the rotations after a message, and shorter than a token hold. */
     private static final long QUIET_MS = 200;
 
-    private static final int WARM_UP_MESSAGES = 12;
+    /** Enough for a node that sends none of them to lose its reservation. */
+    private static final int WARM_UP_MESSAGES = 50;
 
     /** Who has sent before, which decides the owners of the reservation. */
     enum Senders {
@@ -91,16 +92,15 @@ final class CutOffSenderTest implements SimObserver {
         });
     }
 
-    /** A message of several packets makes the representative pass the parked token to its successor. */
+    /** A long message makes the representative pass the token to the writer, which has no reservation. */
     @Test
     void shouldReportTheLossOfQuorumFirstIfTheTokenIsUnparkedInTheMinority() {
         play(new ClusterPlan(1, 5), cluster -> {
-            warmUp(cluster, 2, Senders.ALL);
+            warmUp(cluster, 2, Senders.OTHERS);
             final Fault cut = cluster.begin(
                     Fault.ofPaths(FaultKind.CUT, Fault.paths(5, (from, to) -> from <= 2 != to <= 2), 0, 0));
-            quorateAtDelivery.remove(2);
-            cluster.host(2).clients.sendBulk(1, 5000);
-            cluster.await("the delivery", () -> quorateAtDelivery.containsKey(2));
+            cluster.host(1).clients.sendBulk(1, 100_000);
+            send(cluster, 2);
             assertEquals(false, quorateAtDelivery.get(2));
             cluster.end(cut);
             awaitAll(cluster);
