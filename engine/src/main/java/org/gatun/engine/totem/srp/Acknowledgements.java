@@ -36,7 +36,7 @@ final class Acknowledgements {
 
     private final NodeSet witnesses = new NodeSet();
     /** For each of {@link #witnesses}, the number up to which it has acknowledged. */
-    private final int[] acknowledged = new int[NodeSet.MAX];
+    private final int[] acknowledgedBy = new int[NodeSet.MAX];
     /** The number up to which the next token acknowledges. */
     private int rotating;
 
@@ -65,7 +65,7 @@ final class Acknowledgements {
             partition.add(predecessor);
             witnesses.add(predecessor);
         }
-        Arrays.fill(acknowledged, receiveWindow.highDelivered());
+        Arrays.fill(acknowledgedBy, receiveWindow.highDelivered());
         due.clear();
         witnessed.clear();
         partition.clear();
@@ -89,7 +89,7 @@ final class Acknowledgements {
         }
         if (!receiveWindow.hasUnacknowledged()) {
             rotating = first - 1;
-            Arrays.fill(acknowledged, 0, witnesses.size(), rotating);
+            Arrays.fill(acknowledgedBy, 0, witnesses.size(), rotating);
         }
         receiveWindow.addUnacknowledged(first, last);
     }
@@ -115,10 +115,10 @@ final class Acknowledgements {
     private void onAcknowledged(final int nodeId, final int seq) {
         final int witness = receiveWindow.isUnacknowledged(seq) ? witnesses.indexOf(nodeId) : -1;
         if (witness >= 0) {
-            acknowledged[witness] = SequenceNumbers.max(acknowledged[witness], seq);
+            acknowledgedBy[witness] = SequenceNumbers.max(acknowledgedBy[witness], seq);
             int byAll = seq;
             for (int i = 0; i < witnesses.size(); i++) {
-                byAll = SequenceNumbers.less(acknowledged[i], byAll) ? acknowledged[i] : byAll;
+                byAll = SequenceNumbers.min(acknowledgedBy[i], byAll);
             }
             receiveWindow.acknowledge(byAll);
         }

@@ -269,7 +269,7 @@ final class ReservationHandler {
         }
         final int limit = SequenceNumbers.max(used, table.first(table.size() - 1) - 1);
         for (int entry = 0; entry < table.size(); entry++) {
-            final int end = SequenceNumbers.less(limit, table.last(entry)) ? limit : table.last(entry);
+            final int end = SequenceNumbers.min(limit, table.last(entry));
             final int seq = nextUnused(entry, ring.myId);
             if (SequenceNumbers.lessOrEqual(seq, end)) {
                 acknowledgements.onSkipSent(receiveWindow.highSeq());

@@ -312,7 +312,7 @@ public final class ReceiveWindow {
      * arus. A member with a lower aru lowers the token's, and no other member raises it before the token returns here.
      */
     public void updateSafeEnd(final int tokenAru, final int passedAru) {
-        safeEnd = SequenceNumbers.less(tokenAru, passedAru) ? tokenAru : passedAru;
+        safeEnd = SequenceNumbers.min(tokenAru, passedAru);
     }
 
     /** Frees the delivered messages that all members have, according to the token's aru on two successive visits. */

@@ -23,6 +23,11 @@ public final class SequenceNumbers {
         return compare(a, b) <= 0;
     }
 
+    /** Returns the earlier of two numbers. */
+    public static int min(final int a, final int b) {
+        return less(a, b) ? a : b;
+    }
+
     /** Returns the later of two numbers. */
     public static int max(final int a, final int b) {
         return less(a, b) ? b : a;
