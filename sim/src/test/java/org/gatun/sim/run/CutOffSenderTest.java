@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.gatun.sim.DisableLoggingExtension;
@@ -82,13 +83,11 @@ final class CutOffSenderTest implements SimObserver {
     void shouldReportTheLossOfQuorumFirstIfOnlyItsOwnPacketsAreLost(final int writer) {
         play(new ClusterPlan(1, 3), cluster -> {
             warmUp(cluster, writer, Senders.ALL);
-            final Fault cut =
-                    cluster.begin(Fault.ofPaths(FaultKind.CUT, Fault.paths(3, (from, _) -> from == writer), 0, 0));
-            cluster.host(writer % 3 + 1).clients.sendBulk(1, 100);
-            send(cluster, writer);
-            assertEquals(false, quorateAtDelivery.get(writer));
-            cluster.end(cut);
-            awaitAll(cluster);
+            expectLossOfQuorumFirst(
+                    cluster,
+                    (from, _) -> from == writer,
+                    writer,
+                    () -> cluster.host(writer % 3 + 1).clients.sendBulk(1, 100));
         });
     }
 
@@ -97,13 +96,11 @@ final class CutOffSenderTest implements SimObserver {
     void shouldReportTheLossOfQuorumFirstIfTheTokenIsUnparkedInTheMinority() {
         play(new ClusterPlan(1, 5), cluster -> {
             warmUp(cluster, 2, Senders.OTHERS);
-            final Fault cut = cluster.begin(
-                    Fault.ofPaths(FaultKind.CUT, Fault.paths(5, (from, to) -> from <= 2 != to <= 2), 0, 0));
-            cluster.host(1).clients.sendBulk(1, 100_000);
-            send(cluster, 2);
-            assertEquals(false, quorateAtDelivery.get(2));
-            cluster.end(cut);
-            awaitAll(cluster);
+            expectLossOfQuorumFirst(
+                    cluster,
+                    (from, to) -> from <= 2 != to <= 2,
+                    2,
+                    () -> cluster.host(1).clients.sendBulk(1, 100_000));
         });
     }
 
@@ -149,15 +146,21 @@ final class CutOffSenderTest implements SimObserver {
     private void expectLossOfQuorumFirst(
             final SimCluster cluster, final List<Integer> side, final int writer, final Senders senders) {
         warmUp(cluster, writer, senders);
-        final Fault cut = cluster.begin(Fault.ofPaths(
-                FaultKind.CUT,
-                Fault.paths(cluster.hosts().size(), (from, to) -> side.contains(from) != side.contains(to)),
-                0,
-                0));
+        expectLossOfQuorumFirst(cluster, (from, to) -> side.contains(from) != side.contains(to), writer, () -> {});
+    }
+
+    /** Cuts paths, runs {@code afterCut}, lets the writer send, and heals the paths. */
+    private void expectLossOfQuorumFirst(
+            final SimCluster cluster,
+            final BiPredicate<Integer, Integer> isCut,
+            final int writer,
+            final Runnable afterCut) {
+        final Fault cut = cluster.begin(
+                Fault.ofPaths(FaultKind.CUT, Fault.paths(cluster.hosts().size(), isCut), 0, 0));
         assertTrue(quorate.contains(writer));
+        afterCut.run();
         send(cluster, writer);
-        assertEquals(
-                false, quorateAtDelivery.get(writer), "quorum of node " + writer + " in " + side + " at the delivery");
+        assertEquals(false, quorateAtDelivery.get(writer), "quorum of node " + writer + " at the delivery, in " + cut);
         cluster.end(cut);
         awaitAll(cluster);
     }
