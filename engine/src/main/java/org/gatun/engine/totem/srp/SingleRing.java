@@ -353,7 +353,10 @@ public final class SingleRing implements TransportListener {
         ring.listener.onSynchronisation(false);
     }
 
-    /** Replaces the rule by which this node decides whether to give up its quorum at the fencing deadline. */
+    /**
+     * Replaces the rule by which this node decides whether to give up its quorum at the fencing deadline, and which
+     * members must acknowledge its messages.
+     */
     public void updateQuorumRule(final QuorumRule rule) {
         ring.updateQuorumRule(rule);
         tokenHandler.onQuorumRuleChanged();
