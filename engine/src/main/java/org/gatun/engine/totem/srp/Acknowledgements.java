@@ -99,11 +99,13 @@ final class Acknowledgements {
         rotating = receiveWindow.highSeq();
     }
 
-    /** Called when a token arrives. */
-    void endRotation() {
-        if (ring.state() == RingState.OPERATIONAL && receiveWindow.hasUnacknowledged()) {
+    /** Called when a token arrives. Returns whether a message was waiting, and may now be deliverable. */
+    boolean endRotation() {
+        final boolean isAwaited = ring.state() == RingState.OPERATIONAL && receiveWindow.hasUnacknowledged();
+        if (isAwaited) {
             receiveWindow.acknowledge(rotating);
         }
+        return isAwaited;
     }
 
     void onAcknowledgement(final Frame frame) {

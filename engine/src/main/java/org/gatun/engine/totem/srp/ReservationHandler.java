@@ -114,7 +114,6 @@ final class ReservationHandler {
         token.parked = ring.isRep() ? isParked() : token.parked && isActive();
         final boolean awaitsConfirmation = ring.timers.isArmed(RingTimers.CONFIRMATION) || isOverdue();
         ring.timers.cancel(RingTimers.CONFIRMATION);
-        acknowledgements.endRotation();
         if (raiseSeq(token) && awaitsConfirmation || receiveWindow.hasUnacknowledged()) {
             awaitConfirmation(nowNs);
         }
@@ -407,9 +406,8 @@ final class ReservationHandler {
     private boolean hasPreferredOwners() {
         final int count = policy.ownerCount();
         boolean isSame = table.size() > 0 && table.ownerCount(table.size() - 1) == count;
-        final int[] owners = policy.owners();
         for (int i = 0; isSame && i < count; i++) {
-            isSame = table.positionOf(table.size() - 1, owners[i]) >= 0;
+            isSame = table.positionOf(table.size() - 1, policy.sender(i)) >= 0;
         }
         return isSame;
     }

@@ -75,6 +75,11 @@ final class ReservationPolicy {
         return count == senders.length ? 0 : count;
     }
 
+    /** Returns a recent sender: the latest for 0. Those below {@link #ownerCount()} are the owners. */
+    int sender(final int index) {
+        return senders[index];
+    }
+
     /**
      * Returns an array that starts with the {@link #ownerCount()} owners, or with the latest sender if there are none. They
      * are in ring order from the latest sender, so that the members that skip for a message are those that would have to

@@ -164,7 +164,7 @@ final class TokenHandler implements OrfTokenSource {
             }
             return;
         }
-        final boolean awaitedAcknowledgement = receiveWindow.hasUnacknowledged();
+        final boolean hasAcknowledged = isOurs && acknowledgements.endRotation();
         if (isOurs) {
             reservations.onToken(token, nowNs);
         } else if (ring.usesReservations()) {
@@ -190,7 +190,7 @@ final class TokenHandler implements OrfTokenSource {
         ring.transport.discardPendingSends();
         if (ring.state() == RingState.OPERATIONAL) {
             receiveWindow.updateSafeEnd(token.aru, passedAru);
-            if (awaitedAcknowledgement) {
+            if (hasAcknowledged) {
                 receiveWindow.deliver();
             }
             receiveWindow.freeMessages(token.aru, lastAru);
