@@ -14,7 +14,7 @@ public interface PacketListener {
      * Reports that a ring ends with messages of this node that no quorum may have received. They are delivered next, and
      * clients must not see them before the quorum of the new ring.
      */
-    default void onUnacknowledgedMessages() {}
+    void onUnacknowledgedMessages();
 
     /** Reports a configuration change. The listener may retain the arrays. */
     void onConfigurationChange(boolean transitional, RingId ringId, int[] members, int[] left, int[] joined);

@@ -25,7 +25,7 @@ public interface TotemGroupListener {
     void onConfigurationChange(boolean transitional, RingId ringId, int[] members, int[] left, int[] joined);
 
     /** See {@link PacketListener#onUnacknowledgedMessages}. */
-    default void onUnacknowledgedMessages() {}
+    void onUnacknowledgedMessages();
 
     /** Called at the end of the first token visit after {@link TotemGroupSender#requestTokenCallback}. */
     void onTokenSent();

@@ -95,6 +95,9 @@ final class SynchroniserTest {
         }
 
         @Override
+        public void onUnacknowledgedMessages() {}
+
+        @Override
         public void onTokenSent() {
             synchroniser.onTokenSent();
         }

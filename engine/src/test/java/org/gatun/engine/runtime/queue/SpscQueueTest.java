@@ -251,6 +251,9 @@ final class SpscQueueTest {
         }
 
         @Override
+        public void onUnacknowledgedMessages() {}
+
+        @Override
         public void onTokenSent() {
             seen.add("token");
         }
@@ -292,6 +295,9 @@ final class SpscQueueTest {
         public void onSynchronisation(final boolean begins) {
             wrong.set("unexpected synchronisation");
         }
+
+        @Override
+        public void onUnacknowledgedMessages() {}
 
         @Override
         public void onTokenSent() {

@@ -120,6 +120,9 @@ final class SynchronisationEndTest {
         }
 
         @Override
+        public void onUnacknowledgedMessages() {}
+
+        @Override
         public void onTokenSent() {
             throw new AssertionError("unexpected token callback");
         }

@@ -400,6 +400,9 @@ final class CmapServiceTest {
             }
 
             @Override
+            public void onUnacknowledgedMessages() {}
+
+            @Override
             public void onTokenSent() {
                 throw new AssertionError("unexpected token callback");
             }

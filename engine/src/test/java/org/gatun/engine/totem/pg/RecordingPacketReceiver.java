@@ -77,5 +77,8 @@ final class RecordingPacketReceiver implements TotemGroupListener {
             final int[] joined) {}
 
     @Override
+    public void onUnacknowledgedMessages() {}
+
+    @Override
     public void onTokenSent() {}
 }

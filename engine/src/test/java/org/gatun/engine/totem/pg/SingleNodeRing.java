@@ -193,6 +193,9 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
     }
 
     @Override
+    public void onUnacknowledgedMessages() {}
+
+    @Override
     public void onTokenSent() {
         if (--visitsUntilGather > 0) {
             ring.requestTokenCallback();

@@ -63,5 +63,8 @@ final class RecordingRingHost extends StubRingHost implements RingListener {
     public void onTokenReceived() {}
 
     @Override
+    public void onUnacknowledgedMessages() {}
+
+    @Override
     public void onTokenSent() {}
 }

@@ -166,5 +166,8 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
     public void onTokenReceived() {}
 
     @Override
+    public void onUnacknowledgedMessages() {}
+
+    @Override
     public void onTokenSent() {}
 }
