@@ -41,12 +41,16 @@ final class WrapAroundTest {
     private static final List<Long> CLOCK_BOUNDARIES_NS =
             List.of(0L, CLOCK_LEAD_NS, US << 31, US << 32, MS << 31, MS << 32);
 
-    /** Half of the rings begin at the given number, and the others at 0. */
+    /**
+     * Half of the rings begin at the given number, and the others at 0. No frame is corrupted, because the same flipped bit
+     * raises one number and lowers another.
+     */
     private static SimResult run(final long seed, final int firstSeq) {
         final RandomScenario scenario = RandomScenario.of(seed, 4);
         scenario.plan().firstSeq = firstSeq;
         scenario.plan().restartsSeq = true;
-        return scenario.run(_ -> true, SimObserver.NONE);
+        final List<Fault> faults = scenario.faults();
+        return scenario.run(index -> faults.get(index).kind() != FaultKind.CORRUPTION, SimObserver.NONE);
     }
 
     /** The guarantees alone would not do: a ring that loses its token at a boundary keeps them, by forming again. */
