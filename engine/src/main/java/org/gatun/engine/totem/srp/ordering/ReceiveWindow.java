@@ -48,7 +48,7 @@ public final class ReceiveWindow {
      * How many missing messages the next visit may request. It halves while none of them arrives: the requests that other
      * members leave unserved make the token long, and a path that loses long packets would then lose the token too.
      */
-    private int requestLimit = OrfToken.ENTRIES_MAX;
+    private int requestLimit;
 
     private int lastRequested;
 
@@ -339,6 +339,8 @@ public final class ReceiveWindow {
         highSeqReceived = ring.firstSeq();
         safeEnd = ring.firstSeq();
         lastReleased = ring.firstSeq();
+        lastRequested = ring.firstSeq();
+        requestLimit = OrfToken.ENTRIES_MAX;
     }
 
     /** Saves the old ring's state when this node commits to a new ring. */
