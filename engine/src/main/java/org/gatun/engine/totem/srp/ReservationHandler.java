@@ -407,7 +407,7 @@ final class ReservationHandler {
         final int count = policy.ownerCount();
         boolean isSame = table.size() > 0 && table.ownerCount(table.size() - 1) == count;
         for (int i = 0; isSame && i < count; i++) {
-            isSame = table.positionOf(table.size() - 1, policy.sender(i)) >= 0;
+            isSame = table.positionOf(table.size() - 1, policy.senders()[i]) >= 0;
         }
         return isSame;
     }
@@ -419,7 +419,7 @@ final class ReservationHandler {
 
     private void reserve(final int length, final int ownerCount) {
         final int end = table.end(receiveWindow.highSeq());
-        table.add(end + 1, end + length, policy.owners(), ownerCount);
+        table.add(end + 1, end + length, policy.senders(), ownerCount);
         announce(length);
     }
 

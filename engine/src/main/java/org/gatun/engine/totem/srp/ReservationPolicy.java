@@ -27,8 +27,6 @@ final class ReservationPolicy {
     /** The value of {@link #messages} when each of {@link #senders} was last seen. */
     private final long[] seenAt = new long[senders.length];
 
-    private final int[] owners = new int[ReservationTable.OWNERS_MAX];
-
     private long messages;
     /** The consecutive messages of the latest sender and of the one before it, up to {@link #BURST}. */
     private int run;
@@ -75,26 +73,8 @@ final class ReservationPolicy {
         return count == senders.length ? 0 : count;
     }
 
-    /** Returns a recent sender: the latest for 0. Those below {@link #ownerCount()} are the owners. */
-    int sender(final int index) {
-        return senders[index];
-    }
-
-    /**
-     * Returns an array that starts with the {@link #ownerCount()} owners, or with the latest sender if there are none. They
-     * are in ring order from the latest sender, so that the members that skip for a message are those that would have to
-     * acknowledge it. The array is valid until the next call.
-     */
-    int[] owners() {
-        final int count = Math.max(1, ownerCount());
-        for (int i = 0; i < count; i++) {
-            // Flipping the sign bit makes the sort unsigned.
-            owners[i] = senders[i] - senders[0] ^ Integer.MIN_VALUE;
-        }
-        Arrays.sort(owners, 0, count);
-        for (int i = 0; i < count; i++) {
-            owners[i] = (owners[i] ^ Integer.MIN_VALUE) + senders[0];
-        }
-        return owners;
+    /** Returns the last senders, the latest first; read-only. The first {@link #ownerCount()} are the owners. */
+    int[] senders() {
+        return senders;
     }
 }

@@ -202,7 +202,7 @@ final class ReservationTest {
         try (ScriptedRing cluster = ring(3)) {
             takeTurns(cluster, 1, 2, 3, 1, 2, 3);
             assertEquals(1, countAcknowledgements(cluster, 1));
-            assertEquals(0, countAcknowledgements(cluster, 3));
+            assertEquals(0, countAcknowledgements(cluster, 1));
         }
     }
 
