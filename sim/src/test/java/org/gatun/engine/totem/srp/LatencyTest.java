@@ -95,7 +95,7 @@ final class LatencyTest {
         "3, 100, 5, 50, 10000",
         "3, 2000, 1, 50, 30000",
         "8, 500, 1, 50, 25000",
-        "16, 100, 5, 50, 30000"
+        "16, 100, 5, 50, 25000"
     })
     void shouldRecoverFromLossWithinAFewRotations(
             final int nodes, final int delayUs, final double percent, final int perSecond, final int p99Us) {
