@@ -13,7 +13,7 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 /**
  * Keeps a node that is cut off from delivering its own messages, which clients such as pmxcfs take for completed writes.
  * C corosync numbers a message only when the token has just arrived. A message that is numbered from a reservation, with
- * a token that this node has held, or at the first visit after parking is <em>unacknowledged</em>. Its sender's delivery stops
+ * a token that was parked here, or at the first visit after parking is <em>unacknowledged</em>. Its sender's delivery stops
  * at it until one of these happens:
  * <ul>
  * <li>All of the sender's <em>witnesses</em> have acknowledged it, or a later one. They are its predecessors in the ring,

@@ -654,13 +654,13 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    /** Ends an expected token hold: by continuing the visit if the token is here, or by multicasting a hold cancel. */
+    /** Ends an expected token hold: by continuing the visit if the token is parked here, or with a hold cancel. */
     private void cancelHold(final long nowNs) {
         if (!holdExpected) {
             return;
         }
         holdExpected = false;
-        if (lastToken.state() == TokenState.HELD_IDLE && ring.state() == RingState.OPERATIONAL) {
+        if (holdsParkedToken()) {
             continueVisit(nowNs);
         } else {
             sendHoldCancel();

@@ -232,9 +232,9 @@ final class LatencyTest {
     void shouldRequestALostTokenOnlyOnceAsRepresentativeOfAMixedRing() {
         try (ScriptedRing cluster = ring(2, 100, 2)) {
             cluster.loss = hop -> hop.from() == 2;
+            cluster.wire.clear();
             cluster.node(1).send(1);
             cluster.run(1);
-            cluster.wire.clear();
             cluster.node(1).send(2);
             cluster.run(1000);
             assertEquals(

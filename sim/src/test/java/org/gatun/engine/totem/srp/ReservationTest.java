@@ -445,7 +445,31 @@ final class ReservationTest {
         }
     }
 
-    /** A backlog makes the representative take up the token that it holds. In a mixed ring, any message does. */
+    /** Requests of the others use up the numbers that the representative may grant. It then sends with the parked token. */
+    @Test
+    void shouldDeliverNothingAtARepresentativeThatIsCutOffBetweenTwoVisits() {
+        for (int before = 40; before <= 60; before++) {
+            try (ScriptedRing cluster = ring(7)) {
+                takeTurns(cluster, 2, 3, 4, 5, 6, 7);
+                cluster.run(100);
+                cluster.latencyNs = 1000;
+                final ScriptedNode node = cluster.node(1);
+                for (int i = 0; i < before; i++) {
+                    cluster.node(2 + i % 6).send(i);
+                    cluster.runNs(6 * cluster.latencyNs);
+                }
+                node.takeEvents();
+                cluster.loss = hop -> true;
+                // A token that is still on its way may number the message, as in C corosync.
+                cluster.runNs(2 * cluster.latencyNs);
+                node.send(-1);
+                cluster.run(IDLE_MS);
+                assertFalse(node.events.contains("1:-1"), "after " + before + " messages");
+            }
+        }
+    }
+
+    /** A backlog makes the representative take up the token that it holds. */
     @ParameterizedTest
     @CsvSource({"1, 1, false", "2, 1, false", "1, 40, false", "1, 1, true"})
     void shouldUseNeitherAReservationNorAHeldTokenAfterAPause(

@@ -97,18 +97,12 @@ final class TokenTest {
             for (final ScriptedNode node : cluster.nodes) {
                 assertEquals(List.of(sender + ":42", sender + ":43"), node.takeEvents());
             }
-            // The representative holds the token and needs no hold cancel.
-            final int holdCancels = sender == 1 ? 0 : 1;
-            assertEquals(
-                    holdCancels, cluster.sent(from, TotemHeader.HOLD_CANCEL).size());
-            assertEquals(holdCancels, cluster.node(sender).statistic("srp.token_hold_cancel_tx"));
+            assertEquals(1, cluster.sent(from, TotemHeader.HOLD_CANCEL).size());
+            assertEquals(1, cluster.node(sender).statistic("srp.token_hold_cancel_tx"));
             final List<ScriptedRing.Sent> tokens = cluster.sent(from, TotemHeader.ORF_TOKEN);
             assertEquals(1, tokens.getFirst().from());
             assertEquals(2, tokens.getFirst().to());
-            assertEquals(
-                    sender == 1,
-                    tokens.getFirst().orfToken().seq == tokens.getLast().orfToken().seq,
-                    "sent before the token was forwarded");
+            assertEquals(tokens.getFirst().orfToken().seq + 2, tokens.getLast().orfToken().seq);
         }
     }
 

@@ -12,7 +12,7 @@ package org.gatun.engine.totem.srp.state;
  *  VISITING   HELD_IDLE  token hold without such content, or the token is parked
  *  VISITING   NONE       failed to receive, or the ring was lost before the visit could continue
  *  PACING     VISITING   the next burst is due, and the visit continues
- *  HELD_IDLE  VISITING   this node needs the token, or a parked token is due to rotate
+ *  HELD_IDLE  VISITING   a parked token is needed, or due to rotate
  *  any other  PASSED     hold cancel; hold or retransmit timer
  * </pre>
  */
@@ -25,7 +25,7 @@ public enum TokenState {
     PACING,
     /** This node holds the token, and must pass it on unchanged. */
     HELD,
-    /** The representative holds a token that carries nothing for other members, so the visit may continue. */
+    /** The representative holds a token that carries nothing for other members. If it is parked, the visit may continue. */
     HELD_IDLE,
     /** The token was sent to the successor. */
     PASSED;
