@@ -104,6 +104,38 @@ final class CutOffSenderTest implements SimObserver {
         });
     }
 
+    /**
+     * A frozen virtual machine loses its last packets, and resumes after its eviction. It could then merge at once. Its clock
+     * may have stood still.
+     */
+    @ParameterizedTest
+    @CsvSource({"2, 1", "2, 2", "3, 2", "4, 3", "5, 5"})
+    void shouldReportTheLossOfQuorumFirstAfterAPause(final int nodes, final int writer) {
+        final ClusterPlan plan = new ClusterPlan(1, nodes);
+        plan.device = nodes % 2 == 0;
+        play(plan, cluster -> {
+            for (int resumeMs = 0; resumeMs <= 3000; resumeMs += 1000) {
+                warmUp(cluster, writer, Senders.WRITER);
+                final Fault cut = cut(cluster, (from, to) -> from == writer || to == writer);
+                quorateAtDelivery.remove(writer);
+                cluster.host(writer).clients.sendBulk(1, 100);
+                cluster.run(1);
+                final Fault pause = cluster.begin(Fault.ofNode(FaultKind.PAUSE, writer, 0));
+                final long pausedMs = cluster.nowMs();
+                cluster.await(
+                        "the eviction", () -> cluster.host(writer % nodes + 1).isQuorateInRingOf(nodes - 1));
+                cluster.end(cut);
+                cluster.run(resumeMs);
+                if (resumeMs % 2000 == 0) {
+                    cluster.begin(Fault.ofNode(FaultKind.CLOCK_JUMP, writer, (int) (pausedMs - cluster.nowMs())));
+                }
+                cluster.end(pause);
+                awaitAll(cluster);
+                assertEquals(false, quorateAtDelivery.get(writer), "resumed after " + resumeMs + " ms");
+            }
+        });
+    }
+
     @Test
     void shouldWaitForTheDecisionOfAQuorumDevice() {
         final ClusterPlan plan = new ClusterPlan(1, 2);
@@ -155,14 +187,18 @@ final class CutOffSenderTest implements SimObserver {
             final BiPredicate<Integer, Integer> isCut,
             final int writer,
             final Runnable afterCut) {
-        final Fault cut = cluster.begin(
-                Fault.ofPaths(FaultKind.CUT, Fault.paths(cluster.hosts().size(), isCut), 0, 0));
+        final Fault cut = cut(cluster, isCut);
         assertTrue(quorate.contains(writer));
         afterCut.run();
         send(cluster, writer);
         assertEquals(false, quorateAtDelivery.get(writer), "quorum of node " + writer + " at the delivery, in " + cut);
         cluster.end(cut);
         awaitAll(cluster);
+    }
+
+    private static Fault cut(final SimCluster cluster, final BiPredicate<Integer, Integer> isCut) {
+        return cluster.begin(
+                Fault.ofPaths(FaultKind.CUT, Fault.paths(cluster.hosts().size(), isCut), 0, 0));
     }
 
     private void warmUp(final SimCluster cluster, final int writer, final Senders senders) {

@@ -154,6 +154,11 @@ public final class RingEventLogger implements RingEventListener {
     }
 
     @Override
+    public void mergeDeferred() {
+        LOG.warn("This node was evicted with unacknowledged messages. Continuing alone before the merge.");
+    }
+
+    @Override
     public void linksMissing(final String pairs, final String clique) {
         history.linksMissing(pairs);
         if (pairs.isEmpty()) {

@@ -349,7 +349,7 @@ public final class SingleRing implements TransportListener {
     /** Reports that service synchronisation has completed, so that ordinary messages flow again. */
     public void synchronisationComplete() {
         sender.synchronised();
-        membership.deadline.onSynchronised();
+        membership.commit.onSynchronised();
         ring.listener.onSynchronisation(false);
     }
 
@@ -360,6 +360,7 @@ public final class SingleRing implements TransportListener {
     public void updateQuorumRule(final QuorumRule rule) {
         ring.updateQuorumRule(rule);
         tokenHandler.onQuorumRuleChanged();
+        membership.commit.onQuorumRuleChanged();
     }
 
     /** Requests one {@link RingListener#onTokenSent} call at the next token visit. */

@@ -267,6 +267,143 @@ final class FencingDeadlineTest {
         }
     }
 
+    /** Lets node 1 send a message that no other node receives. All frames are lost from then on. */
+    private static void sendUnacknowledged(final ScriptedRing cluster) {
+        cluster.run(200);
+        cluster.loss = hop -> true;
+        cluster.node(1).send(2);
+        cluster.run(1);
+    }
+
+    private static void pauseBehindACut(final ScriptedRing cluster, final int... ids) {
+        IntStream.of(ids).forEach(id -> cluster.node(id).pause());
+        cluster.loss = hop -> IntStream.of(ids).anyMatch(id -> hop.from() == id || hop.to().id == id);
+    }
+
+    /** Heals the network, resumes nodes, and returns whether node 1 continues alone before it merges. */
+    private static boolean defersMerge(final ScriptedRing cluster, final int[] merged, final int... resumed) {
+        final ScriptedNode node = cluster.node(1);
+        cluster.loss = hop -> false;
+        IntStream.of(resumed).forEach(id -> cluster.node(id).resume(false));
+        cluster.runUntil(
+                "the merge", 2 * deadlineMs(cluster), all -> !node.views.isEmpty() && node.operational(merged));
+        return hasExpired(node);
+    }
+
+    /** Node 3 alone later makes a quorum with the nodes that it has evicted. */
+    @Test
+    void shouldContinueAloneBeforeMergingWithAnyNodeThatHasEvictedIt() {
+        try (ScriptedRing cluster = busyRing(5, 0, false)) {
+            sendUnacknowledged(cluster);
+            pauseBehindACut(cluster, 1, 2);
+            cluster.runUntil(
+                    "the eviction", deadlineMs(cluster), all -> all.node(3).operational(3, 4, 5));
+            cluster.run(100);
+            cluster.node(4).kill();
+            cluster.node(5).kill();
+            cluster.runUntil(
+                    "a ring of one", deadlineMs(cluster), all -> all.node(3).operational(3));
+            assertTrue(defersMerge(cluster, new int[] {1, 2, 3}, 1, 2));
+            assertEquals(List.of(1), cluster.node(1).views.getFirst().members());
+        }
+    }
+
+    /** Until the device has decided, a ring of node 1 alone would compete with node 2 for its vote. */
+    @ParameterizedTest
+    @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
+    void shouldDeferAMergeOnlyIfItHasSentAndTheOtherRingHasReportedItsQuorum(
+            final boolean hasSent, final boolean hasDeviceDecided, final boolean defers) {
+        try (ScriptedRing cluster = busyRing(2, 1, false)) {
+            cluster.run(200);
+            if (hasSent) {
+                sendUnacknowledged(cluster);
+            }
+            cluster.node(2).holdsSynchronisation = !hasDeviceDecided;
+            pauseBehindACut(cluster, 1);
+            cluster.runUntil(
+                    "the eviction", deadlineMs(cluster), all -> all.node(2).operational(2));
+            cluster.run(100);
+            cluster.node(2).holdsSynchronisation = false;
+            assertEquals(defers, defersMerge(cluster, new int[] {1, 2}, 1));
+        }
+    }
+
+    /** Node 2 reports that it has no quorum without node 1. A quorum device may still give it one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDeferAMergeOnlyIfTheOtherRingHasBecomeQuorate(final boolean becomesQuorate) {
+        try (ScriptedRing cluster = busyRing(2, 1, false)) {
+            sendUnacknowledged(cluster);
+            pauseBehindACut(cluster, 1);
+            cluster.node(2).ring.updateQuorumRule(QuorumRule.NONE);
+            cluster.run(deadlineMs(cluster));
+            if (becomesQuorate) {
+                cluster.node(2).ring.updateQuorumRule(new Majority(2, 1));
+            }
+            assertEquals(becomesQuorate, defersMerge(cluster, new int[] {1, 2}, 1));
+        }
+    }
+
+    /** Node 3 has evicted node 1, and has then missed its return. */
+    @Test
+    void shouldMergeAtOnceIfItHasBeenQuorateSinceItsEviction() {
+        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+            pauseBehindACut(cluster, 1);
+            cluster.run(deadlineMs(cluster));
+            pauseBehindACut(cluster, 3);
+            cluster.node(1).resume(false);
+            cluster.run(2 * deadlineMs(cluster));
+            assertTrue(cluster.node(1).operational(1, 2));
+            cluster.node(1).gathers.clear();
+            cluster.node(1).views.clear();
+            sendUnacknowledged(cluster);
+            cluster.run(cluster.node(1).parameters.token());
+            assertFalse(defersMerge(cluster, new int[] {1, 2, 3}, 3));
+        }
+    }
+
+    /** An administrator has made node 3 quorate alone, while nodes 1 and 2 were suspended. */
+    @Test
+    void shouldMergeAtOnceIfAQuorumHasStayedWithIt() {
+        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+            sendUnacknowledged(cluster);
+            pauseBehindACut(cluster, 1, 2);
+            cluster.run(deadlineMs(cluster));
+            cluster.node(3).ring.updateQuorumRule(new Majority(1, 0));
+            assertFalse(defersMerge(cluster, new int[] {1, 2, 3}, 1, 2));
+        }
+    }
+
+    /** The ring of node 1 alone waits for the quorum device, which has chosen node 2. */
+    @Test
+    void shouldDeferAMergeUntilItHasReportedARingOfItsOwn() {
+        try (ScriptedRing cluster = busyRing(2, 1, false)) {
+            final ScriptedNode node = cluster.node(1);
+            node.holdsSynchronisation = true;
+            sendUnacknowledged(cluster);
+            cluster.run(timeoutMs(cluster) + 100);
+            assertTrue(node.operational(1));
+            cluster.loss = hop -> false;
+            cluster.run(node.parameters.token());
+            assertTrue(hasExpired(node) && node.operational(1));
+            node.holdsSynchronisation = false;
+            node.ring.updateQuorumRule(QuorumRule.NONE);
+            node.ring.synchronisationComplete();
+            cluster.runUntil("the merge", timeoutMs(cluster), all -> node.operational(1, 2));
+        }
+    }
+
+    /** As in C corosync, the representative passes a held token on, and sends when it returns. */
+    @Test
+    void shouldSendNothingWithAHeldTokenInAMixedRing() {
+        try (ScriptedRing cluster = busyRing(3, 0, true)) {
+            cluster.run(200);
+            final int from = cluster.wire.size();
+            sendUnacknowledged(cluster);
+            assertEquals(List.of(), cluster.sent(from, TotemHeader.MCAST));
+        }
+    }
+
     @Test
     void shouldKeepTheQuorumWhenAllHostsAreSuspendedAcrossTheDeadline() {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {

@@ -4,6 +4,7 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.OldRingState;
 import org.gatun.engine.totem.srp.state.RingContext;
@@ -37,6 +38,10 @@ public final class CommitPhase {
     private final CommitToken token = new CommitToken();
     /** Whether this node, as the representative, has originated the new ring's first ORF token. */
     private boolean originatedOrfToken;
+    /** The sequence number of the last ring whose quorum this node has reported. */
+    private long reportedSeq;
+    /** The same for the last ring that it has reported as quorate. */
+    private long quorateSeq;
 
     CommitPhase(
             final RingContext ring,
@@ -55,6 +60,35 @@ public final class CommitPhase {
         this.commitBytes = new Frame(ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8));
         final ExitNotice notice = ring.options.exitNotice();
         this.commitment = notice == null ? new byte[ExitNotice.COMMITMENT_LENGTH] : notice.commitment();
+    }
+
+    /** Called when the services have reported the quorum of the installed ring. */
+    public void onSynchronised() {
+        if (ring.state() == RingState.OPERATIONAL) {
+            deadline.onSynchronised();
+            recovery.onSynchronised();
+            reportedSeq = ring.seq();
+            onQuorumRuleChanged();
+        }
+    }
+
+    /** Called for each new rule, because a quorum device may cast its vote after the synchronisation. */
+    public void onQuorumRuleChanged() {
+        if (ring.quorumRule() != QuorumRule.NONE) {
+            quorateSeq = reportedSeq;
+        }
+    }
+
+    /**
+     * Gives up the quorum if a later ring has been quorate without this node's last messages. Its clients would otherwise
+     * take their delivery for completed writes. Nothing but the other members can show that: this node's clock may have
+     * stood still, and a later ring may still be waiting for a quorum device.
+     */
+    private void deferMergeIfEvicted(final long nowNs) {
+        if (token.quorateSeq > quorateSeq && recovery.holdsEvents()) {
+            ring.trace.mergeDeferred();
+            deadline.expire(nowNs);
+        }
     }
 
     /** Originates the commit token for the proposed ring, of which this node must be the representative. */
@@ -105,6 +139,7 @@ public final class CommitPhase {
         }
         token.capabilities &= ring.ownCapabilities;
         System.arraycopy(commitment, 0, token.commitments, mine * commitment.length, commitment.length);
+        token.quorateSeq = Math.max(token.quorateSeq, quorateSeq);
         token.index = mine + 1;
     }
 
@@ -169,6 +204,7 @@ public final class CommitPhase {
                     ring.detector.onCommitted(token);
                     deadline.onCommitted(token, nowNs);
                     recovery.enter(token, nowNs);
+                    deferMergeIfEvicted(nowNs);
                 }
             }
             case RECOVERY -> {

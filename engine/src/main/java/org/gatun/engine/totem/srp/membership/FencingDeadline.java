@@ -117,11 +117,9 @@ public final class FencingDeadline {
     }
 
     /** Called when the services have reported the quorum of the installed ring. */
-    public void onSynchronised() {
-        if (ring.state() == RingState.OPERATIONAL) {
-            state = State.STOPPED;
-            ring.timers.cancel(RingTimers.FENCING);
-        }
+    void onSynchronised() {
+        state = State.STOPPED;
+        ring.timers.cancel(RingTimers.FENCING);
     }
 
     /**

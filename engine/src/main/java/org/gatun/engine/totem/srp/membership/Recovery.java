@@ -47,6 +47,8 @@ public final class Recovery {
      * takes two visits because a C representative does not count the flag of its own initial token.
      */
     private int flagVisits;
+    /** Whether the services hold back messages of an earlier ring until they have reported the next quorum. */
+    private boolean areEventsHeld;
 
     public Recovery(final RingContext ring, final ReceiveWindow receiveWindow, final McastSender sender) {
         this.ring = ring;
@@ -95,6 +97,15 @@ public final class Recovery {
         flagVisits = ring.hasCMember() ? 2 : 0;
         ring.tokenTimers.arm(nowNs);
         ring.enter(RingState.RECOVERY, null);
+    }
+
+    /** Returns whether the clients would get messages of this node that no quorum has, only after the next quorum report. */
+    boolean holdsEvents() {
+        return areEventsHeld || receiveWindow.hasUnacknowledged() && !ring.keepsQuorum(transMembers);
+    }
+
+    void onSynchronised() {
+        areEventsHeld = false;
     }
 
     /** Returns the retransmission flag for the representative's first token on the new ring. */
@@ -162,11 +173,12 @@ public final class Recovery {
                 "a ring is installed only after its recovery is complete");
         check(transMembers.isSubsetOf(ring.newMembers()), "the transitional members are members of the new ring");
         receiveWindow.unpackRecovered();
+        areEventsHeld = holdsEvents();
+        if (areEventsHeld) {
+            ring.listener.onUnacknowledgedMessages();
+        }
         if (receiveWindow.hasUnacknowledged()) {
             receiveWindow.acknowledge(oldRing.highSeq());
-            if (!ring.keepsQuorum(transMembers)) {
-                ring.listener.onUnacknowledgedMessages();
-            }
         }
         receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
         left.setDifference(ring.members(), transMembers);

@@ -58,6 +58,9 @@ public interface RingEventListener {
     /** Reports that no working ring has replaced the lost one in time, so that this node forms a ring of its own. */
     default void fencingDeadlineExpired() {}
 
+    /** Reports that this node forms a ring of its own before a merge, because of its unacknowledged messages. */
+    default void mergeDeferred() {}
+
     /**
      * Reports that the set of dead or lossy links between running nodes has changed and has since been stable for a
      * while.

@@ -22,15 +22,17 @@ import org.gatun.engine.totem.ExitNotice;
  * Source: corosync exec/totemsrp.c, struct memb_commit_token.
  *
  * <p>An {@link ExtensionEnvelope} may follow, with the capabilities that all members so far support and then, 16 bytes
- * for each member, the commitment to its {@link ExitNotice} or zeros. A C node forwards the token without it. On the
- * second rotation all members therefore see the same intersection, which is empty if any of them runs C corosync.
+ * for each member, the commitment to its {@link ExitNotice} or zeros. Last comes the u64 {@link #quorateSeq}. A C node
+ * forwards the token without the envelope. On the second rotation all members therefore see the same intersection, which
+ * is empty if any of them runs C corosync.
  */
 public final class CommitToken {
     public static final int LENGTH = 41;
     public static final int ENTRY_LENGTH = 24;
     public static final int LENGTH_MAX = LENGTH
             + ExtensionEnvelope.CAPABILITIES_LENGTH
-            + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH) * NodeSet.MAX;
+            + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH) * NodeSet.MAX
+            + Long.BYTES;
 
     public int tokenSeq;
     public int ringRep;
@@ -44,6 +46,8 @@ public final class CommitToken {
     public final int[] received = new int[NodeSet.MAX];
     public int capabilities;
     public final byte[] commitments = new byte[ExitNotice.COMMITMENT_LENGTH * NodeSet.MAX];
+    /** The sequence number of the latest ring that any member so far has reported as quorate, or 0. */
+    public long quorateSeq;
 
     /**
      * Decodes a commit token into this object.
@@ -89,7 +93,9 @@ public final class CommitToken {
         final int end = LENGTH + (4 + ENTRY_LENGTH) * count;
         final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
         final int first = end + ExtensionEnvelope.CAPABILITIES_LENGTH;
-        capabilities = frame.length() < first + commitmentsLength ? 0 : ExtensionEnvelope.capabilities(frame, end);
+        final int last = first + commitmentsLength;
+        capabilities = frame.length() < last + Long.BYTES ? 0 : ExtensionEnvelope.capabilities(frame, end);
+        quorateSeq = capabilities == 0 ? 0 : frame.getLong(last);
         if (capabilities != 0) {
             MemorySegment.copy(
                     frame.segment(), ValueLayout.JAVA_BYTE, frame.offset() + first, commitments, 0, commitmentsLength);
@@ -112,6 +118,7 @@ public final class CommitToken {
         Arrays.fill(received, 0);
         capabilities = 0;
         Arrays.fill(commitments, (byte) 0);
+        quorateSeq = 0;
     }
 
     /** Encodes the token and returns its length in bytes. */
@@ -132,10 +139,14 @@ public final class CommitToken {
             frame.putInt(entry + 20, received[i]);
         }
         final int end = ExtensionEnvelope.appendCapabilities(frame, LENGTH + (4 + ENTRY_LENGTH) * count, capabilities);
-        final int commitmentsLength = capabilities == 0 ? 0 : ExitNotice.COMMITMENT_LENGTH * count;
+        if (capabilities == 0) {
+            return end;
+        }
+        final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
         MemorySegment.copy(
                 commitments, 0, frame.segment(), ValueLayout.JAVA_BYTE, frame.offset() + end, commitmentsLength);
-        return end + commitmentsLength;
+        frame.putLong(end + commitmentsLength, quorateSeq);
+        return end + commitmentsLength + Long.BYTES;
     }
 
     /** Returns whether member {@code i} comes from the old ring with the given id. */
