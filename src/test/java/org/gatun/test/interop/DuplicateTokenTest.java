@@ -29,7 +29,7 @@ class DuplicateTokenTest {
 
     @Test
     void shouldRecoverAMessageThatOnlyTheCNodeHasDelivered() throws InterruptedException {
-        // Node 1 holds the token of the idle ring for 2.4 s, so it has the token when the links are cut.
+        // Node 1 holds the token of the idle ring for 2.4 s, so the next rotation is that for its message.
         final ClusterSettings settings = ClusterSettings.DEFAULT
                 .withTokenMs(5000)
                 .with(List.of("token_coefficient: 0", "token_retransmit: 3000"));
@@ -38,13 +38,19 @@ class DuplicateTokenTest {
             group.awaitMembers(List.of(1, 2, 3));
             group.mark("received");
             Thread.sleep(300);
+            // The token waits at node 3 until that is cut off, and then returns to node 1, which sends.
+            cluster.network().setFaults(3, 1, faults -> faults.withCut(true));
+            final DatagramCapture rotation = cluster.network().startCapture();
+            group.mark(1, "missed", List.of());
+            awaitCopies(rotation, cluster, 2, 3, 1);
             for (final int from : List.of(1, 2)) {
                 cluster.network().setFaults(from, 3, faults -> faults.withCut(true));
             }
-            group.mark(1, "missed", List.of(2));
-            final DatagramCapture capture = cluster.network().startCapture();
-            // The token is lost between nodes 2 and 3, so node 1 retransmits it to node 2.
-            awaitDuplicateTokens(capture, cluster);
+            cluster.network().setFaults(3, 1, faults -> faults.withCut(false));
+            group.recorder(2).await("section missed", Cluster.FORMATION);
+            // The token is lost between nodes 2 and 3, so node 1 retransmits it. C corosync counts each copy as a
+            // visit.
+            awaitCopies(cluster.network().startCapture(), cluster, 1, 2, 3);
             cluster.engine(1).kill();
             group.removeExited(1);
             cluster.network().heal();
@@ -54,20 +60,21 @@ class DuplicateTokenTest {
         }
     }
 
-    /** Waits until node 1 has sent the same token to node 2 three times. C corosync counts each copy as a visit. */
-    private static void awaitDuplicateTokens(final DatagramCapture capture, final Cluster cluster) {
+    /** Waits until one node has sent the same token to another so many times. */
+    private static void awaitCopies(
+            final DatagramCapture capture, final Cluster cluster, final int from, final int to, final int times) {
         final Map<Integer, Integer> copies = new HashMap<>();
         Await.until(
-                "duplicate tokens from node 1 to node 2",
+                times + " copies of a token from node " + from + " to node " + to,
                 Duration.ofSeconds(3),
                 () -> {
                     for (final Datagram datagram : capture.drain()) {
                         final ByteBuffer frame = ByteBuffer.wrap(datagram.payload());
-                        if (datagram.from() == 1 && datagram.to() == 2 && frame.get(TYPE_OFFSET) == ORF_TOKEN) {
+                        if (datagram.from() == from && datagram.to() == to && frame.get(TYPE_OFFSET) == ORF_TOKEN) {
                             copies.merge(frame.getInt(TOKEN_SEQ_OFFSET), 1, Integer::sum);
                         }
                     }
-                    return copies.values().stream().anyMatch(count -> count >= 3)
+                    return copies.values().stream().anyMatch(count -> count >= times)
                             ? Optional.empty()
                             : Optional.of("copies by token_seq: " + copies);
                 },
