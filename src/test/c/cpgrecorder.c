@@ -379,7 +379,8 @@ static int offer(const void *m, size_t n)
 		trace("send %" PRIu64 " %" PRIx64, sent, hash_bytes(HASH_START, m, n));
 	}
 	cs_error_t r = cpg_mcast_joined(handle, CPG_TYPE_AGREED, &v, 1);
-	if (r != CS_ERR_TRY_AGAIN) check("cpg_mcast_joined", r);
+	/* libcpg sends a long message in parts. If the group changes meanwhile, the receivers drop them. */
+	if (r != CS_ERR_TRY_AGAIN && r != CS_ERR_INTERRUPT) check("cpg_mcast_joined", r);
 	if (mode == TRACE) {
 		trace(r == CS_OK ? "taken" : "refused");
 		pthread_mutex_unlock(&state);
