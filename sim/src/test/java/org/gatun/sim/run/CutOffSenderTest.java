@@ -106,7 +106,7 @@ final class CutOffSenderTest implements SimObserver {
 
     /**
      * A frozen virtual machine loses its last packets, and resumes after its eviction. It could then merge at once. Its clock
-     * may have stood still.
+     * may have been stopped.
      */
     @ParameterizedTest
     @CsvSource({"2, 1", "2, 2", "3, 2", "4, 3", "5, 5"})

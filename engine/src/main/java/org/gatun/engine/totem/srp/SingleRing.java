@@ -51,7 +51,7 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
  *  recovery     operational  two rotations after all recovery messages were received everywhere
  *  recovery     gather       token lost; join of a member of the new ring; failed to receive; interface;
  *                            a member of the new ring is excluded
- *  any          commit       the fencing deadline: through gather, to a ring of this node alone
+ *  any          commit       the fencing deadline, or a deferred merge: through gather, to a ring of this node alone
  * </pre>
  */
 public final class SingleRing implements TransportListener {
@@ -349,7 +349,7 @@ public final class SingleRing implements TransportListener {
     /** Reports that service synchronisation has completed, so that ordinary messages flow again. */
     public void synchronisationComplete() {
         sender.synchronised();
-        membership.commit.onSynchronised();
+        membership.onSynchronised();
         ring.listener.onSynchronisation(false);
     }
 

@@ -62,14 +62,9 @@ public final class CommitPhase {
         this.commitment = notice == null ? new byte[ExitNotice.COMMITMENT_LENGTH] : notice.commitment();
     }
 
-    /** Called when the services have reported the quorum of the installed ring. */
-    public void onSynchronised() {
-        if (ring.state() == RingState.OPERATIONAL) {
-            deadline.onSynchronised();
-            recovery.onSynchronised();
-            reportedSeq = ring.seq();
-            onQuorumRuleChanged();
-        }
+    void onSynchronised() {
+        reportedSeq = ring.seq();
+        onQuorumRuleChanged();
     }
 
     /** Called for each new rule, because a quorum device may cast its vote after the synchronisation. */
@@ -82,7 +77,7 @@ public final class CommitPhase {
     /**
      * Gives up the quorum if a later ring has been quorate without this node's last messages. Its clients would otherwise
      * take their delivery for completed writes. Nothing but the other members can show that: this node's clock may have
-     * stood still, and a later ring may still be waiting for a quorum device.
+     * been stopped, and a later ring may still be waiting for a quorum device.
      */
     private void deferMergeIfEvicted(final long nowNs) {
         if (token.quorateSeq > quorateSeq && recovery.holdsEvents()) {
@@ -128,8 +123,8 @@ public final class CommitPhase {
         token.received[mine] = oldRing.aru() == oldRing.highSeq() ? 1 : 0;
         int highest = oldRing.aru();
         for (int i = 0; i <= mine; i++) {
-            if (oldRing.isOriginOf(token, i) && SequenceNumbers.less(highest, token.aru[i])) {
-                highest = token.aru[i];
+            if (oldRing.isOriginOf(token, i)) {
+                highest = SequenceNumbers.max(highest, token.aru[i]);
             }
         }
         for (int i = 0; i <= mine; i++) {

@@ -22,7 +22,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *  RUNNING  this node learns that a quorum evicted it    RUNNING  at most one consensus timeout remains
  *  RUNNING  the deadline has passed, and the node waits  RUNNING  checked again after one join interval
  *  RUNNING  the deadline has passed, otherwise           EXPIRED  the node forms a ring of its own
- *  any      {@link #expire}                              EXPIRED  the same
+ *  any      it fails to receive, or must defer a merge   EXPIRED  the same, through {@link #expire}
  *  any      a ring starts working                        STOPPED
  * </pre>
  * The node waits beyond the deadline while all members of the lost ring, or enough of them to be quorate by the {@link
@@ -116,7 +116,6 @@ public final class FencingDeadline {
         installedNs = nowNs;
     }
 
-    /** Called when the services have reported the quorum of the installed ring. */
     void onSynchronised() {
         state = State.STOPPED;
         ring.timers.cancel(RingTimers.FENCING);

@@ -510,4 +510,13 @@ public final class Membership {
         leaving.clear();
         ring.pauseDetector.restart(nowNs);
     }
+
+    /** Called when the services have reported the quorum of the installed ring. */
+    public void onSynchronised() {
+        if (ring.state() == RingState.OPERATIONAL) {
+            deadline.onSynchronised();
+            recovery.onSynchronised();
+            commit.onSynchronised();
+        }
+    }
 }

@@ -79,12 +79,8 @@ public final class Recovery {
         for (int i = 0; i < token.members.size(); i++) {
             if (transMembers.contains(token.members.get(i)) && oldRing.isOriginOf(token, i)) {
                 allReceived &= token.received[i] != 0;
-                if (SequenceNumbers.less(token.aru[i], low)) {
-                    low = token.aru[i];
-                }
-                if (SequenceNumbers.less(highDelivered, token.highDelivered[i])) {
-                    highDelivered = token.highDelivered[i];
-                }
+                low = SequenceNumbers.min(low, token.aru[i]);
+                highDelivered = SequenceNumbers.max(highDelivered, token.highDelivered[i]);
             }
         }
         if (!allReceived) {
