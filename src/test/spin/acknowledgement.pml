@@ -74,7 +74,6 @@ inline install(ring) {
 #endif
 
 active proctype Adversary() {
-    bool hadUnacknowledged;
     do
     :: atomic {
         select (chosen : 1 .. ALL);
@@ -89,10 +88,10 @@ active proctype Adversary() {
             evictors = evictors | (IS_MAJORITY(chosen) -> chosen : 0);
             movedOn = movedOn | chosen;
             if :: state == SYNCHRONISING && chosen & members -> state = GATHER :: else fi
-        :: state == OLD_RING -> hadUnacknowledged = !isDelivered; state = GATHER
+        :: state == OLD_RING -> state = GATHER
         :: state == GATHER && chosen & SENDER ->
             if
-            :: hadUnacknowledged && SHOWS_EVICTION(chosen) -> install(SENDER); state = WITHDRAWN
+            :: !isDelivered && SHOWS_EVICTION(chosen) -> install(SENDER); state = WITHDRAWN
             :: else -> install(chosen); state = SYNCHRONISING
             fi
         :: state == SYNCHRONISING -> state = GATHER
