@@ -357,8 +357,9 @@ final class FencingDeadlineTest {
             cluster.node(1).gathers.clear();
             cluster.node(1).views.clear();
             sendUnacknowledged(cluster);
+            pauseBehindACut(cluster, 2);
             cluster.run(cluster.node(1).parameters.token());
-            assertFalse(defersMerge(cluster, new int[] {1, 2, 3}, 3));
+            assertFalse(defersMerge(cluster, new int[] {1, 3}, 3));
         }
     }
 
