@@ -108,13 +108,15 @@ final class SafetyRun implements SimObserver {
         }
         cluster.run(history.endMs() - cluster.nowMs() + 1);
         history.standIns.addAll(cluster.legacyNodes());
-        if (!cluster.revision().equals(revision) && !history.views.isEmpty()) {
-            // A node outside the ring misses a reload, as with C corosync, so the administrator repeats it.
+        if (!cluster.revision().equals(revision)) {
             cluster.await(
                     "a ring of all nodes",
                     recoveryDeadlineMs(),
                     () -> hosts.stream().allMatch(host -> host.isQuorateInRingOf(plan.nodes())));
-            hosts.getFirst().clients.requestReload();
+            if (!history.views.isEmpty()) {
+                // A node outside the ring misses a reload, as with C corosync, so the administrator repeats it.
+                hosts.getFirst().clients.requestReload();
+            }
         }
         awaitStableRing();
         episodes.add(new SafetyChecker(
