@@ -40,7 +40,7 @@ public final class RoundTripEstimator {
         min.add(rotationNs);
         if (hasSample) {
             // A parked token gives few samples, so one pause of a member must not set the timeout for long. A lasting
-            // increase is still learned as fast as the timer backs off.
+            // increase about triples the timeout with each sample, and causes early retransmissions until then.
             final long sampleNs = Math.min(rotationNs, 2 * probeTimeoutNs());
             variationNs += (Math.abs(smoothedNs - sampleNs) - variationNs) / 4;
             smoothedNs += (sampleNs - smoothedNs) / 8;
