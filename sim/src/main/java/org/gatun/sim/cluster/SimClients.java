@@ -43,6 +43,9 @@ public final class SimClients implements ClientServer {
     private final SimHost host;
     private final ClusterPlan plan;
     private final Random random;
+    /** Draws the times and lengths of single messages, and nothing that depends on the engine. */
+    private Random load;
+
     private final int groups;
     private final List<SimClient> members = new ArrayList<>();
     private boolean throttled;
@@ -67,6 +70,7 @@ public final class SimClients implements ClientServer {
         this.host = host;
         this.plan = plan;
         random = plan.random(12, host.id);
+        load = plan.random(15, host.id);
         groups = plan.load == null ? 1 : GROUPS.size();
     }
 
@@ -200,10 +204,7 @@ public final class SimClients implements ClientServer {
         if (submitted && client.inFlight() == 0) {
             submitted = false;
             host.cluster.observer.delivered(nowNs, host.id, submitNs);
-            final long tokenNs = host.ring().parameters().token() * MS;
-            submitNs = toSend > 0
-                    ? nowNs
-                    : sending ? nowNs + 1 + random.nextLong(plan.busy ? tokenNs / 2 : 3 * tokenNs) : NEVER;
+            submitNs = toSend > 0 ? nowNs : sending ? nowNs + nextPauseNs() : NEVER;
         }
         if (submitNs > nowNs) {
             wakeUpNs = Math.min(wakeUpNs, submitNs);
@@ -211,8 +212,23 @@ public final class SimClients implements ClientServer {
             submitted = true;
             multicast(
                     client,
-                    toSend > 0 ? bulkLength : random.nextInt(random.nextInt(3) == 0 ? LONG_MESSAGE : SHORT_MESSAGE));
+                    toSend > 0 ? bulkLength : load.nextInt(load.nextInt(3) == 0 ? LONG_MESSAGE : SHORT_MESSAGE));
         }
+    }
+
+    private long nextPauseNs() {
+        final long tokenNs = host.ring().parameters().token() * MS;
+        return 1 + load.nextLong(plan.busy ? tokenNs / 2 : 3 * tokenNs);
+    }
+
+    /** Draws all further single messages from a seed, so that two clusters can get the same load. The engine must run. */
+    public void restartLoad(final long seed) {
+        load = new Random(seed);
+        // The rest of a uniformly distributed pause is distributed like the shorter of two.
+        final long pauseNs = nextPauseNs();
+        final long nextNs = host.nowNs() + Math.min(pauseNs, nextPauseNs());
+        submitNs = waitsSince(host.nowNs()) ? submitNs : nextNs;
+        wake();
     }
 
     private void multicast(final SimClient client, final int length) {

@@ -102,8 +102,11 @@ final class SafetyRun implements SimObserver {
         history = new SafetyHistory(
                 faults.stream().map(fault -> fault.delayedBy(startMs)).toList());
         history.initial.addAll(quorums.values());
+        // One long message occupies a slow port for seconds, so the stand-ins must get the same ones.
+        final Random load = plan.random(16, (int) (history.endMs() - startMs));
+        cluster.at(history.startMs() * MS, () -> hosts.forEach(host -> host.clients.restartLoad(load.nextLong())));
         history.faults.forEach(cluster::schedule);
-        if (random.nextBoolean()) {
+        if (load.nextBoolean()) {
             cluster.at(history.startMs() * MS, () -> hosts.forEach(host -> host.clients.submitNow()));
         }
         cluster.run(history.endMs() - cluster.nowMs() + 1);
