@@ -248,18 +248,24 @@ final class ConnectivityGraph {
      * clique has timed out. The clique with the higher precedence waits for that. It acts on its own only when the node
      * has timed out at all of its members, because by then they have timed out at the node too. So a member loses
      * quorum before it is evicted, even if its last links fail while the nodes decide.
+     *
+     * @param hasRingTimedOut whether the failure detector's wait of token + consensus has ended for this ring. A node
+     *     from another ring can report timeouts much sooner, before the members have rated their own links.
      */
-    boolean isSeparated(final int candidate) {
+    boolean isSeparated(final int candidate, final boolean hasRingTimedOut) {
         final int other = nodes.indexOf(candidate);
         final int myRank = nextRings.rankOf(me);
         final int otherRank = nextRings.rankOf(other);
+        final boolean isInSameRing = reports(me, other, MEMBER) && !hasMovedOn(candidate);
         if (myRank >= otherRank) {
-            return myRank > otherRank && hasTimedOutLink(me, nextRings.cliques.get(otherRank));
+            return myRank > otherRank
+                    && (hasRingTimedOut || !isInSameRing)
+                    && hasTimedOutLink(me, nextRings.cliques.get(otherRank));
         }
         final BitSet clique = nextRings.cliques.get(myRank);
         return clique.stream().anyMatch(mate -> reports(mate, other, DEPARTED))
                 || hasTimedOutAtAll(other, clique)
-                || (hasMovedOn(candidate) || !reports(me, other, MEMBER)) && hasTimedOutLink(other, clique);
+                || !isInSameRing && hasTimedOutLink(other, clique);
     }
 
     /**

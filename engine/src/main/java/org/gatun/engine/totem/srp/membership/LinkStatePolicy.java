@@ -253,7 +253,9 @@ final class LinkStatePolicy {
                             && (hadTimeToMerge || graph.hasLossTimeout(nodeId) || graph.isInMajorityRing(nodeId))
                     : (hasWaited || excludedByPeers.contains(nodeId))
                             && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
-            if (unwanted || ring.state() != RingState.OPERATIONAL && graph.isSeparated(nodeId)) {
+            if (unwanted
+                    || ring.state() != RingState.OPERATIONAL
+                            && graph.isSeparated(nodeId, detector.hasTimeoutElapsed(nowNs))) {
                 excluded.add(nodeId);
             }
         }
