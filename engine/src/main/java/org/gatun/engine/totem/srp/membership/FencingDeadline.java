@@ -93,6 +93,7 @@ public final class FencingDeadline {
 
     /** Called with a complete commit token, which names the ring that each node comes from. */
     void onCommitted(final CommitToken token, final long nowNs) {
+        onToken(nowNs);
         for (int i = 0; i < token.members.size(); i++) {
             final int index = members.indexOf(token.members.get(i));
             if (index >= 0) {
