@@ -138,7 +138,17 @@ public final class CommitPhase {
         token.index = mine + 1;
     }
 
+    /** Spreads a fallback to C corosync's rules. Its node has stopped probing, and would be excluded as silent. */
+    private void agreeOnRules() {
+        if (!proposal.usesLinkState()) {
+            token.usesLinkState = false;
+        } else if (!token.usesLinkState) {
+            proposal.abandonLinkState();
+        }
+    }
+
     private void sendToken(final long nowNs) {
+        agreeOnRules();
         token.tokenSeq++;
         ring.lastToken.store(ring.successor(), commitBytes, token.encode(commitBytes, ring.myId));
         ring.counters.membCommitTokenTx++;

@@ -57,8 +57,6 @@ public final class Membership {
     private final NodeSet leaving = new NodeSet();
 
     private final NodeSet excluded = new NodeSet();
-    /** The capabilities that all nodes of the installed ring and of the current gather support. */
-    private int capabilities;
     /** When this node entered gather from another state. */
     private long gatherStartNs;
     /** When this node left the operational state, or resumed after a pause. An aborted commit does not change it. */
@@ -80,7 +78,6 @@ public final class Membership {
         this.failedList = proposal.failedList;
         this.filter = new MembershipFilter(ring, proposal, linkState);
         this.commit = new CommitPhase(ring, receiveWindow, recovery, proposal, filter, deadline);
-        this.capabilities = ring.ownCapabilities;
         this.joinBytes = new Frame(ring.options.arena().allocate(JoinMessage.LENGTH_MAX, 8));
     }
 
@@ -90,7 +87,7 @@ public final class Membership {
     }
 
     boolean usesLinkState() {
-        return ProtocolExtension.LINK_STATE.isIn(capabilities);
+        return proposal.usesLinkState();
     }
 
     private boolean hasLinkStateTimedOut(final long nowNs) {
@@ -99,10 +96,10 @@ public final class Membership {
 
     /**
      * Switches from link-state rules to C corosync's membership rules until the next ring is installed. This node's
-     * joins make the others follow.
+     * joins make the others follow, and so does the commit token if they miss those.
      */
     void fallBackToCorosyncRules(final long nowNs) {
-        capabilities = 0;
+        proposal.abandonLinkState();
         if (ring.state() == RingState.GATHER) {
             ring.timers.arm(RingTimers.CONSENSUS, ring.parameters().consensus(), nowNs);
         }
@@ -192,7 +189,7 @@ public final class Membership {
                 JoinMessage.appendEnvelope(
                         joinBytes,
                         length,
-                        capabilities,
+                        proposal.capabilities,
                         procList,
                         JoinRoundTrips.timestampMs(nowNs),
                         nodeId -> ring.joinRoundTrips.transitMs(nodeId, nowNs)));
@@ -207,7 +204,7 @@ public final class Membership {
         final int length = ExtensionEnvelope.appendCapabilities(
                 joinBytes,
                 JoinMessage.encode(joinBytes, true, ring.myId, ring.seq(), others, failedList),
-                capabilities);
+                proposal.capabilities);
         ring.transport.discardPendingSends();
         ring.multicastToOthers(joinBytes, length);
     }

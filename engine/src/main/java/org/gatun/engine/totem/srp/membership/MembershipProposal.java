@@ -1,5 +1,6 @@
 package org.gatun.engine.totem.srp.membership;
 
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
@@ -14,6 +15,8 @@ final class MembershipProposal {
     final NodeSet failedList = new NodeSet();
     /** The nodes whose last join had the same proc and failed lists as this node. */
     final NodeSet consensus = new NodeSet();
+    /** The capabilities that all nodes of the installed ring and of the current gather support. */
+    int capabilities;
 
     private final RingContext ring;
     private final NodeSet candidates = new NodeSet();
@@ -25,6 +28,16 @@ final class MembershipProposal {
 
     MembershipProposal(final RingContext ring) {
         this.ring = ring;
+        this.capabilities = ring.ownCapabilities;
+    }
+
+    /** Switches to C corosync's rules until the next ring is installed. */
+    void abandonLinkState() {
+        capabilities = 0;
+    }
+
+    boolean usesLinkState() {
+        return ProtocolExtension.LINK_STATE.isIn(capabilities);
     }
 
     /** Returns the members of the proposed ring. The set is valid until the next call, and must not be modified. */

@@ -22,17 +22,18 @@ import org.gatun.engine.totem.ExitNotice;
  * Source: corosync exec/totemsrp.c, struct memb_commit_token.
  *
  * <p>An {@link ExtensionEnvelope} may follow, with the capabilities that all members so far support and then, 16 bytes
- * for each member, the commitment to its {@link ExitNotice} or zeros. Last comes the u64 {@link #quorateSeq}. A C node
- * forwards the token without the envelope. On the second rotation all members therefore see the same intersection, which
- * is empty if any of them runs C corosync.
+ * for each member, the commitment to its {@link ExitNotice} or zeros. Last come the u64 {@link #quorateSeq} and the u8
+ * {@link #usesLinkState}. A C node forwards the token without the envelope. On the second rotation all members therefore
+ * see the same intersection, which is empty if any of them runs C corosync.
  */
 public final class CommitToken {
     public static final int LENGTH = 41;
     public static final int ENTRY_LENGTH = 24;
+    private static final int TRAILER_LENGTH = Long.BYTES + Byte.BYTES;
     public static final int LENGTH_MAX = LENGTH
             + ExtensionEnvelope.CAPABILITIES_LENGTH
             + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH) * NodeSet.MAX
-            + Long.BYTES;
+            + TRAILER_LENGTH;
 
     public int tokenSeq;
     public int ringRep;
@@ -48,6 +49,8 @@ public final class CommitToken {
     public final byte[] commitments = new byte[ExitNotice.COMMITMENT_LENGTH * NodeSet.MAX];
     /** The sequence number of the latest ring that any member so far has reported as quorate, or 0. */
     public long quorateSeq;
+    /** Whether all members so far form this ring by link-state rules. The others send no probes. */
+    public boolean usesLinkState;
 
     /**
      * Decodes a commit token into this object.
@@ -94,8 +97,9 @@ public final class CommitToken {
         final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
         final int first = end + ExtensionEnvelope.CAPABILITIES_LENGTH;
         final int last = first + commitmentsLength;
-        capabilities = frame.length() < last + Long.BYTES ? 0 : ExtensionEnvelope.capabilities(frame, end);
+        capabilities = frame.length() < last + TRAILER_LENGTH ? 0 : ExtensionEnvelope.capabilities(frame, end);
         quorateSeq = capabilities == 0 ? 0 : frame.getLong(last);
+        usesLinkState = capabilities != 0 && frame.getByte(last + Long.BYTES) != 0;
         if (capabilities != 0) {
             MemorySegment.copy(
                     frame.segment(), ValueLayout.JAVA_BYTE, frame.offset() + first, commitments, 0, commitmentsLength);
@@ -119,6 +123,7 @@ public final class CommitToken {
         capabilities = 0;
         Arrays.fill(commitments, (byte) 0);
         quorateSeq = 0;
+        usesLinkState = true;
     }
 
     /** Encodes the token and returns its length in bytes. */
@@ -146,7 +151,8 @@ public final class CommitToken {
         MemorySegment.copy(
                 commitments, 0, frame.segment(), ValueLayout.JAVA_BYTE, frame.offset() + end, commitmentsLength);
         frame.putLong(end + commitmentsLength, quorateSeq);
-        return end + commitmentsLength + Long.BYTES;
+        frame.putByte(end + commitmentsLength + Long.BYTES, usesLinkState ? 1 : 0);
+        return end + commitmentsLength + TRAILER_LENGTH;
     }
 
     /** Returns whether member {@code i} comes from the old ring with the given id. */
