@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests two nodes without link state, whose late joins make them fail each other again after every merge. */
+/** Tests nodes without link state, whose late joins make them fail each other again after every merge. */
 final class MergeBackoffTest {
     /** Forms a ring in which only the given node, or none for 0, has Gatun's membership rules. */
     private static ScriptedRing ring(final int gatunNode, final int delayMs) {
@@ -42,15 +43,32 @@ final class MergeBackoffTest {
         final ScriptedNode node = cluster.node(2);
         node.ring.forceGather();
         cluster.run(1);
+        node.inject(joinThatFailsNode2(1, 2, node.ring.ringId().sequence()));
+    }
+
+    private static byte[] joinThatFailsNode2(final int from, final int nodes, final long ringSeq) {
         final NodeSet proc = new NodeSet();
-        proc.add(1);
-        proc.add(2);
+        IntStream.rangeClosed(1, nodes).forEach(proc::add);
         final NodeSet failed = new NodeSet();
         failed.add(2);
         final byte[] bytes = new byte[JoinMessage.LENGTH_MAX];
-        final long ringSeq = node.ring.ringId().sequence();
-        node.inject(Arrays.copyOf(
-                bytes, JoinMessage.encode(new Frame(MemorySegment.ofArray(bytes)), false, 1, ringSeq, proc, failed)));
+        return Arrays.copyOf(
+                bytes, JoinMessage.encode(new Frame(MemorySegment.ofArray(bytes)), false, from, ringSeq, proc, failed));
+    }
+
+    /** Node 3 sees no response for three seconds. Backoffs of 0, 50, 100 ms and so on fill that with seven views. */
+    @Test
+    void shouldBackOffIfANodeOutsideKeepsFailingAnotherMember() {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
+            cluster.form(1, 2);
+            cluster.node(1).views.clear();
+            for (int ms = 0; ms < 3000; ms += 50) {
+                IntStream.of(1, 2).forEach(id -> cluster.node(id).inject(joinThatFailsNode2(3, 3, 1)));
+                cluster.run(50);
+            }
+            assertTrue(cluster.node(1).views.size() <= 7, cluster.node(1).views::toString);
+            assertTrue(cluster.node(1).operational(1, 2));
+        }
     }
 
     /** The control for the other tests. */

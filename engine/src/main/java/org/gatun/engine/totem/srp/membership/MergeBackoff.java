@@ -16,8 +16,8 @@ import org.gatun.engine.totem.srp.state.RingContext;
  */
 final class MergeBackoff {
     private final RingContext ring;
-    /** Whether a join has failed this node since the last ring was installed. */
-    private boolean failedByPeer;
+    /** Whether a join has failed this node, or one from outside any member, since the last ring was installed. */
+    private boolean wasSplit;
 
     private long backoffNs;
     private long endNs;
@@ -34,16 +34,16 @@ final class MergeBackoff {
         return ring.detector.consensusNs() / 2;
     }
 
-    void onFailedByPeer() {
-        failedByPeer = ring.offers(ProtocolExtension.LINK_STATE);
+    void onSplit() {
+        wasSplit = ring.offers(ProtocolExtension.LINK_STATE);
     }
 
     void onInstall(final long nowNs) {
-        if (failedByPeer) {
+        if (wasSplit) {
             final long doubledNs = Math.max(ring.parameters().join() * 1_000_000L, 2 * backoffNs);
             backoffNs = nowNs - endNs < maximumNs() ? Math.min(doubledNs, maximumNs()) : 0;
             endNs = nowNs + backoffNs;
-            failedByPeer = false;
+            wasSplit = false;
         }
     }
 
