@@ -302,12 +302,14 @@ public final class SingleRing implements TransportListener {
     private void onLossRecoveryTimer(final long nowNs) {
         ring.lossRecovery.backOff(nowNs);
         // Under back pressure the original has not left this host yet.
-        if (!ring.transport.isBackPressured()) {
-            switch (ring.state()) {
-                case GATHER -> membership.sendJoin(nowNs);
-                case COMMIT -> ring.lastToken.send();
-                case OPERATIONAL, RECOVERY -> tokenHandler.onTokenLate();
-            }
+        if (ring.transport.isBackPressured()
+                || ring.state() != RingState.GATHER && ring.lossRecovery.isPremature(nowNs)) {
+            return;
+        }
+        switch (ring.state()) {
+            case GATHER -> membership.repeatJoin(nowNs);
+            case COMMIT -> ring.lastToken.send();
+            case OPERATIONAL, RECOVERY -> tokenHandler.onTokenLate();
         }
     }
 

@@ -3,7 +3,6 @@ package org.gatun.engine.totem.srp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -13,7 +12,6 @@ import java.util.stream.IntStream;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
-import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedNode;
@@ -773,14 +771,12 @@ final class LinkStateTest {
             final byte[] probe = cluster.wire.stream()
                     .filter(sent -> sent.from() == 3)
                     .map(ScriptedRing.Sent::bytes)
-                    .filter(bytes -> bytes[3] == TotemHeader.HOLD_CANCEL
-                            && ExtensionEnvelope.frameType(
-                                            new Frame().wrap(MemorySegment.ofArray(bytes), 0, bytes.length))
-                                    == ExtensionEnvelope.PROBE)
+                    .filter(SlowPathTest::isProbe)
                     .toList()
                     .getLast()
                     .clone();
-            final int sequenceOffset = ExtensionEnvelope.BODY + 3 * Integer.BYTES;
+            // The probe has 6 bytes before its advertisement, which starts with the origin and the incarnation.
+            final int sequenceOffset = ExtensionEnvelope.BODY + 6 + 2 * Integer.BYTES;
             probe[sequenceOffset + 2]++;
             List.of(1, 2, 4).forEach(id -> cluster.node(id).inject(probe));
             cluster.run(2 * MINUTE);

@@ -3,8 +3,13 @@ package org.gatun.engine.totem.srp;
 import static org.gatun.sim.cluster.ScriptedRing.MS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.lang.foreign.MemorySegment;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedRing;
@@ -48,6 +53,108 @@ final class SlowPathTest {
             cluster.queueingNs = (to, bytes) -> oneWayMs * MS;
             assertEquals(intervalMs, longestJoinIntervalMs(cluster));
         }
+    }
+
+    /** Nodes 1 and 2 keep probing while link 1-3 is dead, and send no joins. The probe interval is 136 ms. */
+    @ParameterizedTest
+    @CsvSource({"60, 136", "90, 180", "150, 300", "400, 408"})
+    void shouldProbeOncePerRoundTripWhileAPathIsSlow(final int oneWayMs, final int periodMs) {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            cluster.loss = hop -> hop.from() + hop.to().id == 4;
+            cluster.runUntil("a ring of two", 15_000, all -> all.node(1).operational(1, 2));
+            cluster.node(1).views.clear();
+            cluster.queueingNs = (to, bytes) -> oneWayMs * MS;
+            assertEquals(120.0 * 136 / periodMs, probesIn120Intervals(cluster), 1);
+            cluster.queueingNs = (to, bytes) -> 0;
+            assertEquals(120, probesIn120Intervals(cluster), 1);
+            assertEquals(List.of(), cluster.node(1).views);
+        }
+    }
+
+    private static long probesIn120Intervals(final ScriptedRing cluster) {
+        cluster.run(5000);
+        final int from = cluster.wire.size();
+        cluster.run(120 * 136);
+        return cluster.sent(from, TotemHeader.HOLD_CANCEL).stream()
+                .filter(sent -> sent.from() == 1 && isProbe(sent.bytes()))
+                .count();
+    }
+
+    static boolean isProbe(final byte[] bytes) {
+        return bytes[3] == TotemHeader.HOLD_CANCEL
+                && ExtensionEnvelope.frameType(new Frame().wrap(MemorySegment.ofArray(bytes), 0, bytes.length))
+                        == ExtensionEnvelope.PROBE;
+    }
+
+    /** One probe in eight is lost in one direction, so the link is still usable. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldProbeAtTheFullRateWhileASlowPathLosesProbes(final int sender) {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            cluster.loss = hop -> hop.from() + hop.to().id == 4;
+            cluster.runUntil("a ring of two", 15_000, all -> all.node(1).operational(1, 2));
+            final int[] probes = {0};
+            cluster.loss = cluster.loss.or(
+                    hop -> hop.from() == sender && hop.to().id != 3 && isProbe(hop.bytes()) && ++probes[0] % 8 == 0);
+            cluster.run(5000);
+            cluster.queueingNs = (to, bytes) -> 200 * MS;
+            assertEquals(120, probesIn120Intervals(cluster), 1);
+        }
+    }
+
+    /** Probing should last 2 C, which is 8.8 s. */
+    @Test
+    void shouldStopProbingOnASlowPath() {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            cluster.node(1).ring.forceGather();
+            cluster.run(1000);
+            cluster.queueingNs = (to, bytes) -> 200 * MS;
+            cluster.run(5000);
+            assertEquals(0, probesIn120Intervals(cluster));
+        }
+    }
+
+    /** Each rotation takes 3.5 s, so node 1 gets the first token of the recovery 10.5 s after the last joins. */
+    @Test
+    void shouldKeepTheQuorumWhileACommitTokenShowsThatAllMembersArePresent() {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            cluster.node(1).views.clear();
+            cluster.node(1).ring.updateQuorumRule(new FencingDeadlineTest.Majority(3, 0));
+            cluster.queueingNs = (to, bytes) -> to.id == 1 && isToken(bytes[3]) ? 3500 * MS : 0;
+            cluster.node(1).ring.forceGather();
+            assertNextViewIsOfAll(cluster);
+        }
+    }
+
+    /** Commit tokens are lost until node 1 has fallen back to C corosync's rules, and from then on its joins are. */
+    @Test
+    void shouldNotExcludeAMemberThatHasStoppedProbingUnnoticed() {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            cluster.node(1).views.clear();
+            final boolean[] hasFallenBack = {false};
+            cluster.loss = hop -> {
+                final boolean isPlainJoin = hop.from() == 1
+                        && hop.type() == TotemHeader.JOIN
+                        && hop.bytes().length == JoinMessage.LENGTH + 3 * Integer.BYTES;
+                hasFallenBack[0] |= isPlainJoin;
+                return isPlainJoin || !hasFallenBack[0] && hop.type() == TotemHeader.COMMIT_TOKEN;
+            };
+            // Late joins make the others start their gather, and so their own time limit, later.
+            cluster.queueingNs = (to, bytes) -> bytes[3] == TotemHeader.ORF_TOKEN
+                    ? 600 * MS
+                    : bytes[3] == TotemHeader.JOIN && to.id != 1 ? 3000 * MS : 0;
+            cluster.node(1).ring.forceGather();
+            assertNextViewIsOfAll(cluster);
+        }
+    }
+
+    private static boolean isToken(final int type) {
+        return type == TotemHeader.ORF_TOKEN || type == TotemHeader.COMMIT_TOKEN;
+    }
+
+    private static void assertNextViewIsOfAll(final ScriptedRing cluster) {
+        cluster.runUntil("a view", 60_000, all -> !all.node(1).views.isEmpty());
+        assertEquals(List.of(1, 2, 3), cluster.node(1).views.getFirst().members());
     }
 
     /** Node 3 has left, and so sends no join that could replace its slow samples. */

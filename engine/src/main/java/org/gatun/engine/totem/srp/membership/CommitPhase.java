@@ -158,7 +158,7 @@ public final class CommitPhase {
         ring.lossRecovery.stop();
         ring.onCommitToken(token.capabilities);
         if (!ring.hasCTiming()) {
-            ring.lossRecovery.startUnlessPathIsSlow(nowNs);
+            ring.lossRecovery.start(nowNs);
         }
     }
 

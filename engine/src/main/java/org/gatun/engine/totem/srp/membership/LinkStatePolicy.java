@@ -123,7 +123,7 @@ final class LinkStatePolicy {
      * links work. A slow gather alone is no such cause.
      */
     private void continueProbing(final long nowNs) {
-        prober.activateFor(detector.intervalNs() + 2 * (nowNs - probingSinceNs), nowNs);
+        prober.activateFor(prober.periodNs() + 2 * (nowNs - probingSinceNs), nowNs);
     }
 
     /** Called when another node has been added to the gather. */
@@ -201,7 +201,7 @@ final class LinkStatePolicy {
         if (excluded.size() > 0 || !missingLinks.isEmpty() || !reportedLinks.isEmpty()) {
             continueProbing(nowNs);
         } else if (isGathering && nowNs - probesDueNs >= 0) {
-            prober.activateFor(2 * detector.intervalNs(), nowNs);
+            prober.activateFor(2 * prober.periodNs(), nowNs);
         }
         if (prober.isActive(nowNs)) {
             for (int i = 0; i < known.size(); i++) {
@@ -272,9 +272,9 @@ final class LinkStatePolicy {
         }
     }
 
-    /** Returns the time until the next timeout of the detector expires. */
+    /** Returns the time until the next timeout of the detector expires, but at most one probe interval. */
     private long untilTimeoutNs(final long nowNs) {
-        long untilNs = Long.MAX_VALUE;
+        long untilNs = detector.intervalNs();
         for (int i = 0; i < candidates.size(); i++) {
             final long silenceNs = detector.untilSilenceTimeoutNs(candidates.get(i), nowNs);
             final long lossNs = detector.untilLossTimeoutNs(candidates.get(i), nowNs);

@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.gatun.engine.totem.srp.state.FailureDetector;
+import org.gatun.engine.totem.srp.state.PathRoundTrips;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.PeerStatus;
@@ -22,8 +24,12 @@ import org.gatun.engine.totem.srp.wire.PeerStatus;
  * Sends and receives link-state probes. A probe is an {@link ExtensionEnvelope} with this body:
  * <pre>
  *  offset  size  field           type  meaning
- *       0     4  active_ms       u32   for how much longer the sender wants all nodes to probe
- *       4     n  advertisements        the sender's {@link LinkStateAdvertisement}, then any that it relays
+ *       0     4  active_ms       u32   for how much longer the sender wants all nodes to probe; at least
+ *                                      half of what its peers want
+ *       4     2  timestamp       u16   the sender's clock in milliseconds
+ *       6     a  advertisement         the sender's {@link LinkStateAdvertisement}, with n links
+ *     6+a   2*n  transit         u16   for each of those links, as in a {@link JoinMessage}
+ *  6+a+2n     r  relayed               any advertisements that the sender relays
  * </pre>
  * A healthy ring sends no probes. Probing starts with a lost token or a slow gather, and spreads to every node that
  * receives a probe. It ends when no link is bad and no exclusion is pending; {@link LinkStatePolicy} decides that. The
@@ -38,7 +44,12 @@ final class LinkStateProber {
      */
     private static final int RELAY_LIMIT = 1100;
 
-    private static final int ADVERTISEMENTS = ExtensionEnvelope.BODY + Integer.BYTES;
+    /** The longest time between two probes, in probe intervals, at which one lost probe does not make a peer silent. */
+    private static final int MAX_INTERVALS = (FailureDetector.SILENT_INTERVALS - 1) / 2;
+
+    private static final int TIMESTAMP = ExtensionEnvelope.BODY + Integer.BYTES;
+    private static final int ADVERTISEMENT = TIMESTAMP + Short.BYTES;
+    private static final int LENGTH_MAX = ADVERTISEMENT + LinkStateAdvertisement.LENGTH_MAX + Short.BYTES * NodeSet.MAX;
     private static final long NANOS_PER_MS = 1_000_000;
 
     private final RingContext ring;
@@ -54,6 +65,12 @@ final class LinkStateProber {
     private LinkStateAdvertisement sent;
     private long sentNs;
     private long activeUntilNs;
+    /** The part of {@link #activeUntilNs} that this node has caused itself. */
+    private long wantedUntilNs;
+
+    /** The time between two probes on a slow path, or 0. */
+    private long slowPeriodNs;
+
     private long installedSeq;
     private long installedNs;
     private int incarnation;
@@ -62,11 +79,12 @@ final class LinkStateProber {
         this.ring = ring;
         this.detector = ring.detector;
         this.database = new LinkStateDatabase(ring);
-        this.bytes = new Frame(ring.options.arena().allocate(ADVERTISEMENTS + LinkStateAdvertisement.LENGTH_MAX, 8));
+        this.bytes = new Frame(ring.options.arena().allocate(LENGTH_MAX, 8));
     }
 
     void start(final long nowNs) {
         activeUntilNs = nowNs;
+        wantedUntilNs = nowNs;
         sentNs = nowNs;
         incarnation = ring.options.random().applyAsInt(Integer.MAX_VALUE - 1) ^ Long.hashCode(nowNs);
     }
@@ -82,8 +100,12 @@ final class LinkStateProber {
 
     /** Like {@link #activate}, but for no longer than the given time unless probing already lasts longer. */
     void activateFor(final long durationNs, final long nowNs) {
-        activeUntilNs =
-                nowNs + Math.max(activeUntilNs - nowNs, Math.min(durationNs, ACTIVE_TIMEOUTS * detector.consensusNs()));
+        wantedUntilNs = extend(wantedUntilNs, durationNs, nowNs);
+        activeUntilNs = extend(activeUntilNs, durationNs, nowNs);
+    }
+
+    private long extend(final long untilNs, final long durationNs, final long nowNs) {
+        return nowNs + Math.max(untilNs - nowNs, Math.min(durationNs, ACTIVE_TIMEOUTS * detector.consensusNs()));
     }
 
     /** Records the ring that was just installed and the previous members that it evicted. */
@@ -91,6 +113,10 @@ final class LinkStateProber {
         installedSeq = ring.seq();
         installedNs = nowNs;
         evicted.set(evictedMembers);
+        if (!isActive(nowNs)) {
+            // No probe will replace the samples.
+            ring.pathRoundTrips.reset();
+        }
     }
 
     /**
@@ -99,25 +125,45 @@ final class LinkStateProber {
      * @return true if it changed the link state that this node knows
      */
     boolean onProbe(final Frame frame, final long nowNs) {
-        boolean changed = false;
-        int at = ADVERTISEMENTS;
-        do {
-            final LinkStateAdvertisement received = LinkStateAdvertisement.decode(frame, at);
-            if (received == null || at == ADVERTISEMENTS && !isPeer(received.origin())) {
+        final LinkStateAdvertisement direct = LinkStateAdvertisement.decode(frame, ADVERTISEMENT);
+        if (direct == null
+                || !isPeer(direct.origin())
+                || transitOffset(direct, direct.links().length) > frame.length()) {
+            ring.counters.rxMsgDropped++;
+            return false;
+        }
+        final int mine = direct.indexOf(ring.myId);
+        ring.pathRoundTrips.addSample(
+                direct.origin(),
+                (short) frame.getShort(TIMESTAMP),
+                mine < 0 ? JoinMessage.NO_TRANSIT : (short) frame.getShort(transitOffset(direct, mine)),
+                nowNs);
+        boolean changed = store(direct, nowNs);
+        changed |= detector.onProbe(direct, nowNs);
+        activeUntilNs = extend(
+                activeUntilNs, Integer.toUnsignedLong(frame.getInt(ExtensionEnvelope.BODY)) * NANOS_PER_MS, nowNs);
+        for (int at = transitOffset(direct, direct.links().length); at < frame.length(); ) {
+            final LinkStateAdvertisement relayed = LinkStateAdvertisement.decode(frame, at);
+            if (relayed == null) {
                 ring.counters.rxMsgDropped++;
-                return changed;
+                break;
             }
-            if (isPeer(received.origin()) && database.update(received, nowNs)) {
-                changed = true;
-                changedOrigins.add(received.origin());
-            }
-            if (at == ADVERTISEMENTS) {
-                changed |= detector.onProbe(received, nowNs);
-                final long wantedNs = Integer.toUnsignedLong(frame.getInt(ExtensionEnvelope.BODY)) * NANOS_PER_MS;
-                activateFor(wantedNs, nowNs);
-            }
-            at += received.length();
-        } while (at < frame.length());
+            changed |= store(relayed, nowNs);
+            at += relayed.length();
+        }
+        return changed;
+    }
+
+    private static int transitOffset(final LinkStateAdvertisement sender, final int index) {
+        return ADVERTISEMENT + sender.length() + Short.BYTES * index;
+    }
+
+    /** Stores a peer's advertisement, and returns true if its content is new. */
+    private boolean store(final LinkStateAdvertisement received, final long nowNs) {
+        final boolean changed = isPeer(received.origin()) && database.update(received, nowNs);
+        if (changed) {
+            changedOrigins.add(received.origin());
+        }
         return changed;
     }
 
@@ -137,6 +183,12 @@ final class LinkStateProber {
             detector.expireTimeouts(nowNs);
         }
         final LinkStateAdvertisement own = advertise(known, nowNs);
+        final long slowPathNs =
+                Math.min(ring.pathRoundTrips.slowPathNs(described, nowNs), MAX_INTERVALS * detector.intervalNs());
+        // Fewer probes would delay a rating, and could not tell loss from silence.
+        slowPeriodNs = slowPathNs > 0 && own.isClean() && recent.stream().allMatch(LinkStateAdvertisement::isClean)
+                ? slowPathNs
+                : 0;
         final List<LinkStateAdvertisement> relayed = new ArrayList<>(recent);
         final List<LinkStateAdvertisement> receivers =
                 recent.stream().filter(other -> needsRelays(other, nowNs)).toList();
@@ -165,7 +217,12 @@ final class LinkStateProber {
 
     /** Returns the time until the next periodic probe; zero or less if it is due. */
     long untilNextProbeNs(final long nowNs) {
-        return detector.intervalNs() - (nowNs - sentNs);
+        return periodNs() - (nowNs - sentNs);
+    }
+
+    /** Returns the time between two periodic probes, as of the last call of {@link #probe}. */
+    long periodNs() {
+        return Math.max(slowPeriodNs, detector.intervalNs());
     }
 
     private LinkStateAdvertisement advertise(final NodeSet known, final long nowNs) {
@@ -207,11 +264,19 @@ final class LinkStateProber {
     }
 
     private void send(final LinkStateAdvertisement own, final List<LinkStateAdvertisement> others, final long nowNs) {
+        ExtensionEnvelope.beginFrame(bytes, ring.myId, ExtensionEnvelope.PROBE);
+        // A duration does not shrink in transit, so passing on all of a peer's would prolong probing with each
+        // exchange.
+        final long wantedNs = Math.max(wantedUntilNs - nowNs, (activeUntilNs - nowNs) / 2);
+        bytes.putInt(ExtensionEnvelope.BODY, Math.clamp(wantedNs / NANOS_PER_MS, 0, Integer.MAX_VALUE));
+        bytes.putShort(TIMESTAMP, PathRoundTrips.timestampMs(nowNs));
         sent = own;
         sentNs = nowNs;
-        ExtensionEnvelope.beginFrame(bytes, ring.myId, ExtensionEnvelope.PROBE);
-        bytes.putInt(ExtensionEnvelope.BODY, Math.clamp((activeUntilNs - nowNs) / NANOS_PER_MS, 0, Integer.MAX_VALUE));
-        int length = own.encode(bytes, ADVERTISEMENTS);
+        int length = own.encode(bytes, ADVERTISEMENT);
+        for (final int nodeId : own.nodeIds().toArray()) {
+            bytes.putShort(length, ring.pathRoundTrips.transitMs(nodeId, nowNs));
+            length += Short.BYTES;
+        }
         // Rotate at random, so that all advertisements are relayed eventually even if they do not fit into one probe.
         Collections.rotate(others, others.isEmpty() ? 0 : ring.options.random().applyAsInt(others.size()));
         for (final LinkStateAdvertisement other : others) {

@@ -7,7 +7,7 @@ import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.GatherReason;
-import org.gatun.engine.totem.srp.state.JoinRoundTrips;
+import org.gatun.engine.totem.srp.state.PathRoundTrips;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
@@ -191,8 +191,8 @@ public final class Membership {
                         length,
                         proposal.capabilities,
                         procList,
-                        JoinRoundTrips.timestampMs(nowNs),
-                        nodeId -> ring.joinRoundTrips.transitMs(nodeId, nowNs)));
+                        PathRoundTrips.timestampMs(nowNs),
+                        nodeId -> ring.pathRoundTrips.transitMs(nodeId, nowNs)));
     }
 
     public void sendLeave() {
@@ -215,10 +215,15 @@ public final class Membership {
                 ring.network.onJoinAwaited(procList.get(i));
             }
         }
-        if (!usesLinkState() || nowNs - lastJoinNs >= ring.joinRoundTrips.slowPathNs(nowNs)) {
+        repeatJoin(nowNs);
+        ring.timers.arm(RingTimers.JOIN, ring.parameters().join(), nowNs);
+    }
+
+    /** Sends the join again, unless the last one is still under way on a slow path. */
+    public void repeatJoin(final long nowNs) {
+        if (!usesLinkState() || nowNs - lastJoinNs >= ring.pathRoundTrips.slowPathNs(proposal.candidates(), nowNs)) {
             sendJoin(nowNs);
         }
-        ring.timers.arm(RingTimers.JOIN, ring.parameters().join(), nowNs);
     }
 
     public void onConsensusTimer(final long nowNs) {
@@ -496,9 +501,8 @@ public final class Membership {
         excluded.setDifference(ring.members(), ring.newMembers());
         excluded.setDifference(excluded, detector.departed());
         recovery.enterOperational(leaving);
-        capabilities = ring.capabilities();
+        proposal.capabilities = ring.capabilities();
         detector.onInstall();
-        ring.joinRoundTrips.onInstall();
         deadline.onInstall(nowNs);
         filter.onInstall();
         mergeBackoff.onInstall(nowNs);

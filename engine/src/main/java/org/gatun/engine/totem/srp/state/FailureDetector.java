@@ -41,7 +41,9 @@ public final class FailureDetector {
     /** Size of the probe window, which is also the number of probes sent per consensus timeout. */
     static final int WINDOW = Integer.SIZE;
 
-    private static final int SILENT_INTERVALS = WINDOW / 4;
+    /** The probe intervals without a probe after which a peer is {@code SILENT}. */
+    public static final int SILENT_INTERVALS = WINDOW / 4;
+
     private static final int PROBATION_PROBES = 3;
     private static final int RATED_PROBES = WINDOW / 2;
     private static final int LOSSY_ONE_IN = 4;
@@ -86,7 +88,7 @@ public final class FailureDetector {
         this.ring = ring;
     }
 
-    /** Returns the time between two periodic probes. */
+    /** Returns the time between two periodic probes, unless a path is slow. */
     public long intervalNs() {
         return Math.max(1, ring.parameters().consensus() / WINDOW) * NANOS_PER_MS;
     }

@@ -78,13 +78,6 @@ public final class LossRecoveryTimer {
      */
     public void startGather(final long nowNs) {
         if (estimator.hasSample()) {
-            startUnlessPathIsSlow(nowNs);
-        }
-    }
-
-    /** Starts the timer for a join or commit token, unless the joins show that the last ring's estimate is too short. */
-    public void startUnlessPathIsSlow(final long nowNs) {
-        if (ring.joinRoundTrips.slowPathNs(nowNs) == 0) {
             start(nowNs);
         }
     }
@@ -134,6 +127,11 @@ public final class LossRecoveryTimer {
         expiries++;
         expired = true;
         arm(nowNs);
+    }
+
+    /** Returns whether the path to a member has become so slow that the awaited token cannot be late yet. */
+    public boolean isPremature(final long nowNs) {
+        return nowNs - startNs < ring.pathRoundTrips.slowPathNs(ring.newMembers(), nowNs);
     }
 
     private void arm(final long nowNs) {

@@ -98,7 +98,7 @@ public class Frame {
         view.putByte(offset + field, (byte) value);
     }
 
-    final void putShort(final int field, final int value) {
+    public final void putShort(final int field, final int value) {
         view.putShort(offset + field, bigEndian ? Short.reverseBytes((short) value) : (short) value);
     }
 

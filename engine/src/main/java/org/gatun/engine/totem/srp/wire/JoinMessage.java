@@ -20,14 +20,14 @@ import java.util.function.IntUnaryOperator;
  *       0     4  capabilities  u32   those that all nodes of the sender's gather support
  *       4     2  timestamp     u16   the sender's clock in milliseconds
  *       6   2*p  transit       u16   for each node of proc_list, the least time from the timestamp of one of its
- *                                    last joins to the arrival, by the sender's clock; 0 if unknown
+ *                                    last joins or probes to the arrival, by the sender's clock; 0 if unknown
  * </pre>
  */
 public final class JoinMessage {
     public static final int LENGTH = 33;
     public static final int LENGTH_MAX =
             LENGTH + 2 * 4 * NodeSet.MAX + ExtensionEnvelope.CAPABILITIES_LENGTH + Short.BYTES * (1 + NodeSet.MAX);
-    /** The transit time that is reported for a node without enough recent joins. */
+    /** The transit time that is reported for a node without enough recent samples. */
     public static final short NO_TRANSIT = 0;
 
     public boolean leave;

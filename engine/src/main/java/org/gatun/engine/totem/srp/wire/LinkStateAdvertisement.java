@@ -1,6 +1,7 @@
 package org.gatun.engine.totem.srp.wire;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
@@ -108,10 +109,16 @@ public record LinkStateAdvertisement(int origin, int incarnation, int sequence, 
         return Arrays.stream(links).mapToInt(LinkStateAdvertisement::nodeId);
     }
 
-    private int flags(final int nodeId) {
+    /** Returns the index of a node's entry in {@link #links}, or -1 if it has none. */
+    public int indexOf(final int nodeId) {
         final int found = Arrays.binarySearch(links, link(nodeId, 0));
         final int index = found < 0 ? -found - 1 : found;
-        return index < links.length && nodeId(links[index]) == nodeId ? (int) links[index] & 0xff : 0;
+        return index < links.length && nodeId(links[index]) == nodeId ? index : -1;
+    }
+
+    private int flags(final int nodeId) {
+        final int index = indexOf(nodeId);
+        return index < 0 ? 0 : (int) links[index] & 0xff;
     }
 
     /** Returns true if the origin reports a timeout for any member of its ring. */
@@ -122,6 +129,16 @@ public record LinkStateAdvertisement(int origin, int incarnation, int sequence, 
             }
         }
         return false;
+    }
+
+    /** Returns true if the origin hears any node, and rates all that it hears as {@code CLEAN}. */
+    public boolean isClean() {
+        return nodeIds()
+                        .mapToObj(this::status)
+                        .filter(status -> status != PeerStatus.SILENT)
+                        .min(Comparator.naturalOrder())
+                        .orElse(PeerStatus.SILENT)
+                == PeerStatus.CLEAN;
     }
 
     public PeerStatus status(final int nodeId) {
