@@ -156,12 +156,17 @@ final class FencingDeadlineTest {
 
     /** Pauses node 1 until the others have formed a ring without it. It will complete no synchronisation. */
     private static ScriptedNode evictNode1(final ScriptedRing cluster) {
+        return evictNode1(cluster, 0);
+    }
+
+    private static ScriptedNode evictNode1(final ScriptedRing cluster, final int resumeAfterMs) {
         final ScriptedNode node = cluster.node(1);
         node.holdsSynchronisation = true;
         node.pause();
         final int[] others = IntStream.rangeClosed(2, cluster.nodes.size()).toArray();
         cluster.runUntil(
                 "the eviction", 2 * timeoutMs(cluster), all -> all.node(2).operational(others));
+        cluster.run(resumeAfterMs);
         node.resume(false);
         return node;
     }
@@ -171,7 +176,9 @@ final class FencingDeadlineTest {
     @ValueSource(booleans = {false, true})
     void shouldContinueAloneOneConsensusTimeoutAfterLearningOfAnEviction(final boolean mixed) {
         try (ScriptedRing cluster = busyRing(3, 0, mixed)) {
-            final ScriptedNode node = evictNode1(cluster);
+            // Only the commit token tells node 1 of its eviction. The others admit it once they have stopped probing.
+            cluster.loss = hop -> hop.to().id == 1 && SlowPathTest.isProbe(hop.bytes());
+            final ScriptedNode node = evictNode1(cluster, deadlineMs(cluster));
             cluster.runUntil(
                     "the merge", timeoutMs(cluster), all -> !node.views.isEmpty() && node.operational(1, 2, 3));
             assertFalse(hasExpired(node));

@@ -22,6 +22,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *  RUNNING  this node learns that a quorum evicted it    RUNNING  at most one consensus timeout remains
  *  RUNNING  the deadline has passed, and the node waits  RUNNING  checked again after one join interval
  *  RUNNING  the deadline has passed, otherwise           EXPIRED  the node forms a ring of its own
+ *  RUNNING  evicted, it proposes a ring without quorum   EXPIRED  the same
  *  any      it fails to receive, or must defer a merge   EXPIRED  the same, through {@link #expire}
  *  any      a ring starts working                        STOPPED
  * </pre>
@@ -110,6 +111,18 @@ public final class FencingDeadline {
         if (members.contains(nodeId) && movedOn.add(nodeId) && outcomeOfMovedOn() == QuorumRule.Outcome.UNCHANGED) {
             // The last token may be much older than it seemed, if it was queued during a pause.
             deadlineNs = nowNs + Math.min(deadlineNs - nowNs, ring.detector.consensusNs());
+        }
+    }
+
+    /**
+     * Called when link state has changed the proposed ring. An evicted node need not form a ring without quorum to report
+     * that it has none, and a merge could interrupt that ring.
+     */
+    void onProposal(final NodeSet candidates, final long nowNs) {
+        if (state == State.RUNNING
+                && outcomeOfMovedOn() == QuorumRule.Outcome.UNCHANGED
+                && ring.quorumRule().apply(candidates.toArray()) == QuorumRule.Outcome.LOST) {
+            expire(nowNs);
         }
     }
 

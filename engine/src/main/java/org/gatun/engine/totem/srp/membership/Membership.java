@@ -392,6 +392,7 @@ public final class Membership {
                 && (ring.state() != RingState.RECOVERY || excluded.intersects(ring.newMembers()))) {
             failedList.set(excluded);
             enterGather(reason, nowNs);
+            deadline.onProposal(proposal.candidates(), nowNs);
         }
     }
 
