@@ -124,6 +124,66 @@ final class SafetyTest {
         }));
     }
 
+    /**
+     * The resumed node reports timeouts for both others, from the probes that have waited for it. Those two have stopped
+     * probing, and so rate each other as silent for one round trip.
+     */
+    @Test
+    void shouldKeepTheSurvivorsQuorateWhenAnEvictedNodeResumes() {
+        final List<Fault> faults = List.of(
+                Fault.ofNode(FaultKind.PAUSE, 3, 0).during(8000, 28_000),
+                Fault.ofPaths(FaultKind.DELAY, Fault.paths(3, (_, _) -> true), 2, 0)
+                        .during(0, 32_000));
+        for (int seed = 1; seed <= 30; seed++) {
+            final SafetyHistory history = checkedHistory(play(new ClusterPlan(seed, 3), faults));
+            assertTrue(
+                    history.quorums.stream().allMatch(quorum -> quorum.quorate() || quorum.node() == 3),
+                    history::toString);
+        }
+    }
+
+    /**
+     * Node 1 resumes while link 2-3 is dead, so a ring of all cannot form. If that has lasted, node 3 is outside, and the
+     * majority interrupts the ring that node 1 forms with it.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {4000, 7500})
+    void shouldGiveUpTheQuorumSoonAfterAPauseIfTheMergeFails(final int cutMs) {
+        final List<Fault> faults = List.of(
+                Fault.ofPaths(FaultKind.DELAY, Fault.paths(5, (_, _) -> true), 2, 0)
+                        .during(0, 12_000),
+                Fault.ofNode(FaultKind.PAUSE, 1, 0).during(1000, 8000),
+                Fault.ofPaths(FaultKind.CUT, Fault.paths(5, (from, to) -> from * to == 6), 0, 0)
+                        .during(cutMs, 12_000));
+        for (int seed = 1; seed <= 20; seed++) {
+            final ClusterPlan plan = new ClusterPlan(seed, 5);
+            plan.tokenMs = 1000;
+            plan.tokenGrows = false;
+            final SafetyHistory history = checkedHistory(play(plan, faults));
+            // Half of the consensus timeout, which the fencing deadline would allow.
+            final long limitMs = history.startMs() + 8000 + 600;
+            assertTrue(
+                    history.quorums.stream().anyMatch(quorum -> quorum.node() == 1 && quorum.timeMs() < limitMs),
+                    history::toString);
+        }
+    }
+
+    /** If the links were still being rated at the timeout, the choice could change, and both ends would yield. */
+    @Test
+    void shouldExcludeOnlyOneEndOfADeadLinkOnASlowNetwork() {
+        final List<Fault> faults = List.of(
+                Fault.ofPaths(FaultKind.DELAY, Fault.paths(3, (_, _) -> true), 220, 0)
+                        .during(0, 40_000),
+                Fault.ofPaths(FaultKind.CUT, Fault.paths(3, (from, to) -> from + to == 3), 0, 0)
+                        .during(4000, 40_000));
+        for (int seed = 1; seed <= 10; seed++) {
+            final SafetyHistory history = checkedHistory(play(new ClusterPlan(seed, 3), faults));
+            assertTrue(
+                    history.quorums.stream().allMatch(quorum -> quorum.quorate() || quorum.node() != 3),
+                    history::toString);
+        }
+    }
+
     /** The device polls as soon as the engine resumes, and its timeout must count from then. */
     @Test
     void shouldKeepTheVoteOfTheQuorumDeviceAfterAPause() {
