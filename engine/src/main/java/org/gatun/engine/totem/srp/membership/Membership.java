@@ -189,7 +189,7 @@ public final class Membership {
                 JoinMessage.appendEnvelope(
                         joinBytes,
                         length,
-                        proposal.capabilities,
+                        proposal.capabilities(),
                         procList,
                         PathRoundTrips.timestampMs(nowNs),
                         nodeId -> ring.pathRoundTrips.transitMs(nodeId, nowNs)));
@@ -204,7 +204,7 @@ public final class Membership {
         final int length = ExtensionEnvelope.appendCapabilities(
                 joinBytes,
                 JoinMessage.encode(joinBytes, true, ring.myId, ring.seq(), others, failedList),
-                proposal.capabilities);
+                proposal.capabilities());
         ring.transport.discardPendingSends();
         ring.multicastToOthers(joinBytes, length);
     }
@@ -502,7 +502,6 @@ public final class Membership {
         excluded.setDifference(ring.members(), ring.newMembers());
         excluded.setDifference(excluded, detector.departed());
         recovery.enterOperational(leaving);
-        proposal.capabilities = ring.capabilities();
         detector.onInstall();
         deadline.onInstall(nowNs);
         filter.onInstall();

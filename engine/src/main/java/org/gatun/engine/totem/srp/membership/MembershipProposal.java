@@ -15,8 +15,6 @@ final class MembershipProposal {
     final NodeSet failedList = new NodeSet();
     /** The nodes whose last join had the same proc and failed lists as this node. */
     final NodeSet consensus = new NodeSet();
-    /** The capabilities that all nodes of the installed ring and of the current gather support. */
-    int capabilities;
 
     private final RingContext ring;
     private final NodeSet candidates = new NodeSet();
@@ -26,9 +24,16 @@ final class MembershipProposal {
      */
     private boolean listsClosed;
 
+    private int capabilities;
+
     MembershipProposal(final RingContext ring) {
         this.ring = ring;
         this.capabilities = ring.ownCapabilities;
+    }
+
+    /** Returns the capabilities that all nodes of the installed ring and of the current gather support. */
+    int capabilities() {
+        return capabilities;
     }
 
     /** Switches to C corosync's rules until the next ring is installed. */
@@ -54,6 +59,7 @@ final class MembershipProposal {
     }
 
     void onInstall() {
+        capabilities = ring.capabilities();
         resetToNewRing();
         listsClosed = false;
     }
