@@ -113,15 +113,19 @@ final class SimClient extends SimSession {
         switch (Marshal.getInt(event, 0)) {
             case CpgMessages.CONFIGURATION_EVENT -> onView(event);
             case CpgMessages.DELIVER_EVENT -> onDeliver(event, body);
-            case CpgMessages.TOTEM_CONFIGURATION_EVENT ->
-                trace.ringChange(
-                        new RingId(
-                                Marshal.getInt(event, CpgMessages.TOTEM_RING_NODE_ID),
-                                Marshal.getLong(event, CpgMessages.TOTEM_RING_SEQUENCE)),
-                        ints(event, CpgMessages.TOTEM_COUNT, CpgMessages.TOTEM_NODE_IDS)
-                                .toArray());
+            case CpgMessages.TOTEM_CONFIGURATION_EVENT -> onRingChange(event);
             default -> super.onEvent(event, body);
         }
+    }
+
+    private void onRingChange(final MemorySegment event) {
+        final RingId ring = new RingId(
+                Marshal.getInt(event, CpgMessages.TOTEM_RING_NODE_ID),
+                Marshal.getLong(event, CpgMessages.TOTEM_RING_SEQUENCE));
+        trace.assignViewsTo(ring);
+        trace.ringChange(
+                ring,
+                ints(event, CpgMessages.TOTEM_COUNT, CpgMessages.TOTEM_NODE_IDS).toArray());
     }
 
     private void onView(final MemorySegment event) {

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.gatun.engine.totem.RingId;
+import org.gatun.ipc.message.CpgMessages;
 
 /**
  * The ordered events of one process across all its incarnations. Record an event before running the application's
@@ -233,6 +235,23 @@ public final class ProcessTrace {
         final TraceEvent event = add(EventKind.RINGCHANGE);
         event.ringId = regular(ring);
         event.members = Arrays.stream(nodes).mapToObj(ProcessId::ofNode).toList();
+    }
+
+    /**
+     * Assigns the views that a ring change has just caused to that ring. If the engine has held them back, its own ring
+     * is a later one by now.
+     */
+    public void assignViewsTo(final RingId ring) {
+        for (int i = events.size() - 1; i >= 0 && isCausedByRingChange(events.get(i)); i--) {
+            events.get(i).ringId = regular(ring);
+        }
+    }
+
+    private static boolean isCausedByRingChange(final TraceEvent event) {
+        return event.kind == EventKind.VIEW
+                && Stream.concat(event.left.stream(), event.joined.stream())
+                        .anyMatch(change -> change.reason() == CpgMessages.REASON_NODE_DOWN
+                                || change.reason() == CpgMessages.REASON_NODE_UP);
     }
 
     /** Records a notification from the quorum service. */
