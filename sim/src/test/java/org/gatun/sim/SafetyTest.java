@@ -163,7 +163,8 @@ final class SafetyTest {
             // Half of the consensus timeout, which the fencing deadline would allow.
             final long limitMs = history.startMs() + 8000 + 600;
             assertTrue(
-                    history.quorums.stream().anyMatch(quorum -> quorum.node() == 1 && quorum.timeMs() < limitMs),
+                    history.quorums.stream()
+                            .anyMatch(quorum -> quorum.node() == 1 && !quorum.quorate() && quorum.timeMs() < limitMs),
                     history::toString);
         }
     }
@@ -182,6 +183,20 @@ final class SafetyTest {
                     history.quorums.stream().allMatch(quorum -> quorum.quorate() || quorum.node() != 3),
                     history::toString);
         }
+    }
+
+    /** Long packets are lost, so the merged ring cannot synchronise, and may seem to wait for the device. */
+    @Test
+    void shouldGiveUpTheQuorumAfterAnEvictionByTheDeviceIfTheMergeStalls() {
+        final ClusterPlan plan = new ClusterPlan(1, 2);
+        plan.device = true;
+        plan.tokenMs = 1000;
+        checkedHistory(play(
+                plan,
+                List.of(
+                        Fault.ofNode(FaultKind.PAUSE, 2, 0).during(0, 7000),
+                        Fault.ofPaths(FaultKind.MTU_BLACK_HOLE, Fault.paths(2, (_, _) -> true), 740, 0)
+                                .during(3000, 20_000))));
     }
 
     /** The device polls as soon as the engine resumes, and its timeout must count from then. */

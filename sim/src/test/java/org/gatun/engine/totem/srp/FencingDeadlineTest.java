@@ -186,6 +186,20 @@ final class FencingDeadlineTest {
         }
     }
 
+    /** The votes cannot tell this from a restart of node 2. The merged ring does not synchronise. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLearnOfAnEvictionOnceTheDeviceHasMadeTheOtherNodeQuorate(final boolean hasDeviceDecided) {
+        try (ScriptedRing cluster = busyRing(2, 1, false)) {
+            cluster.node(2).holdsSynchronisation = !hasDeviceDecided;
+            final ScriptedNode node = evictNode1(cluster, 100);
+            cluster.runUntil("the merge", timeoutMs(cluster), all -> !node.views.isEmpty() && node.operational(1, 2));
+            assertFalse(hasExpired(node));
+            cluster.run(node.parameters.consensus() + 5);
+            assertEquals(hasDeviceDecided, hasExpired(node));
+        }
+    }
+
     /** In a {@code two_node} cluster each node is quorate alone, so the survivor may be fencing this one. */
     @Test
     void shouldReportAnEvictionEvenIfItIsQuorateAlone() {

@@ -31,8 +31,9 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * healthy nodes because of one slow link. If they need the vote of a quorum device, it waits for twice the time. A ring
  * that was installed in time may also finish waiting for the device.
  *
- * <p>A member has <em>moved on</em> if it is in a ring that was installed without this node. A restart looks the same
- * as an eviction, so only the votes of those members matter:
+ * <p>This node is evicted if a commit token names a quorate ring that is later than any to which it has committed. It can
+ * also infer that from the members that have <em>moved on</em>: they are in a ring that was installed without this node.
+ * A restart looks the same, so only their votes matter:
  * <pre>
  *  together they are        effect
  *  not quorate              none: they cannot be fencing this node
@@ -70,6 +71,8 @@ public final class FencingDeadline {
     private long installedNs;
 
     private boolean wasPaused;
+    /** Whether a quorum has continued without this node, and so may be fencing it. */
+    private boolean isEvicted;
 
     FencingDeadline(final RingContext ring) {
         this.ring = ring;
@@ -82,6 +85,7 @@ public final class FencingDeadline {
         }
         state = State.RUNNING;
         wasPaused = false;
+        isEvicted = false;
         members.set(ring.members());
         movedOn.clear();
         for (int i = 0; i < members.size(); i++) {
@@ -95,6 +99,9 @@ public final class FencingDeadline {
     /** Called with a complete commit token, which names the ring that each node comes from. */
     void onCommitted(final CommitToken token, final long nowNs) {
         onToken(nowNs);
+        if (state == State.RUNNING && token.quorateSeq > sharedSeq[members.indexOf(ring.myId)]) {
+            onEvicted(nowNs);
+        }
         for (int i = 0; i < token.members.size(); i++) {
             final int index = members.indexOf(token.members.get(i));
             if (index >= 0) {
@@ -108,7 +115,16 @@ public final class FencingDeadline {
 
     /** Records that a node is in a ring that was installed without this one. */
     void onMovedOn(final int nodeId, final long nowNs) {
-        if (members.contains(nodeId) && movedOn.add(nodeId) && outcomeOfMovedOn() == QuorumRule.Outcome.UNCHANGED) {
+        if (members.contains(nodeId)
+                && movedOn.add(nodeId)
+                && ring.quorumRule().apply(movedOn.toArray()) == QuorumRule.Outcome.UNCHANGED) {
+            onEvicted(nowNs);
+        }
+    }
+
+    private void onEvicted(final long nowNs) {
+        if (ring.quorumRule() != QuorumRule.NONE) {
+            isEvicted = true;
             // The last token may be much older than it seemed, if it was queued during a pause.
             deadlineNs = nowNs + Math.min(deadlineNs - nowNs, ring.detector.consensusNs());
         }
@@ -120,7 +136,7 @@ public final class FencingDeadline {
      */
     void onProposal(final NodeSet candidates, final long nowNs) {
         if (state == State.RUNNING
-                && outcomeOfMovedOn() == QuorumRule.Outcome.UNCHANGED
+                && isEvicted
                 && ring.quorumRule().apply(candidates.toArray()) == QuorumRule.Outcome.LOST) {
             expire(nowNs);
         }
@@ -188,18 +204,11 @@ public final class FencingDeadline {
         return true;
     }
 
-    /** Returns whether the members that have moved on can have been quorate. */
-    private QuorumRule.Outcome outcomeOfMovedOn() {
-        return ring.quorumRule() == QuorumRule.NONE
-                ? QuorumRule.Outcome.LOST
-                : ring.quorumRule().apply(movedOn.toArray());
-    }
-
     private boolean mayWait(final long nowNs) {
-        final QuorumRule.Outcome others = outcomeOfMovedOn();
-        if (others == QuorumRule.Outcome.UNCHANGED) {
+        if (isEvicted) {
             return false;
         }
+        final QuorumRule.Outcome others = ring.quorumRule().apply(movedOn.toArray());
         final int[] present = IntStream.range(0, members.size())
                 .filter(i -> members.get(i) == ring.myId || presentUntilNs[i] - nowNs > 0)
                 .map(members::get)
