@@ -199,6 +199,23 @@ final class SafetyTest {
                                 .during(3000, 20_000))));
     }
 
+    /** Node 2 reads the first new key, and node 1 only the second. */
+    @Test
+    void shouldKeepTheRingWhenMembersLoadDifferentKeys() {
+        final ClusterPlan plan = new ClusterPlan(1, 2);
+        plan.links = 1;
+        plan.encrypted = true;
+        final SafetyHistory history = checkedHistory(play(
+                plan,
+                List.of(
+                        Fault.ofNode(FaultKind.SLOW_THREADS, 1, 4000).during(0, 20_000),
+                        Fault.ofNode(FaultKind.SLOW_THREADS, 2, 2000).during(0, 2000),
+                        Fault.ofNode(FaultKind.SLOW_THREADS, 2, 16_000).during(2500, 20_000),
+                        Fault.ofPaths(FaultKind.KEY_CHANGE, List.of(), 0, 0).during(1000, 1500),
+                        Fault.ofPaths(FaultKind.KEY_CHANGE, List.of(), 0, 0).during(3000, 3500))));
+        assertEquals(List.of(), history.views, history::toString);
+    }
+
     /** The device polls as soon as the engine resumes, and its timeout must count from then. */
     @Test
     void shouldKeepTheVoteOfTheQuorumDeviceAfterAPause() {

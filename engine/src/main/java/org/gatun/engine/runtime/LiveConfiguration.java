@@ -166,8 +166,11 @@ final class LiveConfiguration {
                 if (keyRotation != null) {
                     keyRotation.prepare(fresh.effective().totem().knet().crypto());
                 }
+                final long cryptoId = keyRotation == null
+                        ? 0
+                        : fresh.effective().totem().knet().crypto().id();
                 final boolean canLog = canLog(fresh);
-                return () -> commitReload(fresh, canLog);
+                return () -> commitReload(fresh, cryptoId, canLog);
             } catch (final ConfigurationException e) {
                 return () -> rejectReload(e.getMessage());
             } catch (final RuntimeException | Error e) {
@@ -189,7 +192,7 @@ final class LiveConfiguration {
         }
     }
 
-    private void commitReload(final ConfigReload fresh, final boolean canLog) {
+    private void commitReload(final ConfigReload fresh, final long cryptoId, final boolean canLog) {
         previousCrypto = activeCrypto();
         final KeyRotation keyRotation = transport.keyRotation();
         final KeyRotation.LoadResult crypto = keyRotation == null
@@ -208,14 +211,14 @@ final class LiveConfiguration {
         keys.put(IN_PROGRESS, YES);
         fresh.commit(keys);
         apply(canLog ? fresh.effective() : fresh.effective().with(effective.logging()));
-        endChange(CsError.OK, crypto == KeyRotation.LoadResult.LOADED);
+        endChange(CsError.OK, crypto == KeyRotation.LoadResult.LOADED ? cryptoId : 0);
     }
 
     private void rejectReload(final String reason) {
         beginChange();
         LOG.error("Unable to reload config file: {}", reason);
         keys.put(ERROR_MESSAGE, ConfigValue.ofString(reason));
-        endChange(CsError.INVALID_PARAM, false);
+        endChange(CsError.INVALID_PARAM, 0);
     }
 
     private void beginChange() {
@@ -224,12 +227,12 @@ final class LiveConfiguration {
         keys.put(TOTEM_IN_PROGRESS, YES);
     }
 
-    private void endChange(final CsError status, final boolean cryptoChanged) {
+    private void endChange(final CsError status, final long newCryptoId) {
         keys.put(STATUS, ConfigValue.ofI32(status.code()));
         keys.put(TOTEM_IN_PROGRESS, NO);
         keys.put(IN_PROGRESS, NO);
         changing = false;
-        waiting.remove().accept(new EngineControl.Reload(status, cryptoChanged));
+        waiting.remove().accept(new EngineControl.Reload(status, newCryptoId));
         if (!waiting.isEmpty()) {
             readFile();
         }

@@ -10,9 +10,10 @@ public interface EngineControl {
     /**
      * The result of a reload.
      *
-     * @param cryptoChanged whether the ring's crypto settings changed, which all nodes must activate in two phases
+     * @param newCryptoId the id of the ring's new crypto settings, which all nodes must activate in two phases, or 0 if
+     *     they have not changed
      */
-    record Reload(CsError error, boolean cryptoChanged) {}
+    record Reload(CsError error, long newCryptoId) {}
 
     /**
      * The phases of a crypto change: keep using the old settings, switch to the new ones, then discard the old ones.

@@ -1,5 +1,7 @@
 package org.gatun.engine.config.model;
 
+import java.util.HexFormat;
+
 /**
  * The encryption and authentication settings for knet packets. The string form never includes the key.
  *
@@ -12,6 +14,15 @@ public record CryptoSettings(String model, String cipher, String hash, SharedKey
     /** Returns whether packets are at least authenticated. */
     public boolean isEnabled() {
         return !cipher.equals("none") || !hash.equals("none");
+    }
+
+    /**
+     * Returns an id by which nodes can tell whether they can open each other's packets. It is never 0, is the same for
+     * both models, and reveals no more than {@link SharedKey#fingerprint}.
+     */
+    public long id() {
+        final long keyId = isEnabled() ? HexFormat.fromHexDigitsToLong(key.fingerprint()) : 0;
+        return (keyId ^ (cipher + '/' + hash).hashCode()) << 1 | 1;
     }
 
     /** Returns whether the other settings have the same model, algorithms and key. */

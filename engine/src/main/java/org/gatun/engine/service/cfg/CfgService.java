@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
  *  SHUTDOWN        2      16
  *  RELOAD          3      32       16  source16  u32 node id @0, u64 cookie @8 of the requesting client
  *  CRYPTO          4      24       16  u32       phase: 1 activate, 2 clean up
+ *                          32       24  u64       only from Gatun: the id of the settings that the sender has loaded
  * </pre>
  * Source: corosync exec/cfg.c. Confined to the service thread.
  */
@@ -54,6 +55,8 @@ public final class CfgService extends Service {
     private static final int RELOAD_LENGTH = 32;
     private static final int CRYPTO_PHASE = 16;
     private static final int CRYPTO_LENGTH = 24;
+    private static final int CRYPTO_ID = 24;
+    private static final int CRYPTO_LENGTH_WITH_ID = 32;
     private static final int PHASE_ACTIVATE = 1;
     private static final int PHASE_CLEAN_UP = 2;
 
@@ -71,6 +74,7 @@ public final class CfgService extends Service {
     private ShutdownVote shutdown;
     private ServiceTimers.Timer cryptoRetry;
     private CryptoReconfiguration cryptoChange;
+    private long cryptoId;
     private int unsentCryptoPhase;
     private long connectionCount;
 
@@ -171,9 +175,10 @@ public final class CfgService extends Service {
         cryptoChange.onReloadStarted();
         context.control().reload(result -> {
             cryptoChange.onReloadFinished();
-            if (result.cryptoChanged()) {
+            if (result.newCryptoId() != 0) {
+                cryptoId = result.newCryptoId();
                 sendCrypto(PHASE_ACTIVATE);
-                cryptoChange.begin();
+                cryptoChange.begin(cryptoId);
             }
             final ClientSession session = nodeId == context.localNodeId() ? reloading.remove(cookie) : null;
             if (session != null) {
@@ -184,7 +189,12 @@ public final class CfgService extends Service {
 
     private void onCrypto(final MessageReader message, final int nodeId) {
         switch (message.getInt(CRYPTO_PHASE)) {
-            case PHASE_ACTIVATE -> cryptoChange.loaded(nodeId);
+            case PHASE_ACTIVATE ->
+                cryptoChange.loaded(
+                        nodeId,
+                        message.length() < CRYPTO_LENGTH_WITH_ID
+                                ? CryptoReconfiguration.UNKNOWN_ID
+                                : message.getLong(CRYPTO_ID));
             case PHASE_CLEAN_UP -> cryptoChange.activated(nodeId);
             default -> LOGGER.warn("Ignoring crypto reconfiguration message with an unknown phase");
         }
@@ -198,7 +208,8 @@ public final class CfgService extends Service {
     }
 
     private void sendCrypto(final int phase) {
-        if (!context.multicast(CRYPTO, writer.begin(CRYPTO_LENGTH).putInt(CRYPTO_PHASE, phase))) {
+        writer.begin(CRYPTO_LENGTH_WITH_ID).putInt(CRYPTO_PHASE, phase).putLong(CRYPTO_ID, cryptoId);
+        if (!context.multicast(CRYPTO, writer)) {
             unsentCryptoPhase = phase;
             cryptoRetry.start(RETRY_NS);
         }

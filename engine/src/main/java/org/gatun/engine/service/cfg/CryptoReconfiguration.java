@@ -1,7 +1,9 @@
 package org.gatun.engine.service.cfg;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.gatun.engine.service.EngineControl;
@@ -14,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Coordinates a cluster-wide switch to new crypto settings, so that every node can decrypt all traffic throughout. This
  * node starts encrypting with the new settings once every member has reported loading them, and discards the old ones
  * once every member has reported using the new ones. If a member fails to load them, for example because of a bad file
- * or key, the old settings stay in use. A member that has loaded them but does not report using them is waited for
+ * or key, or loads different ones, the old settings stay in use. A member that has loaded them but does not report using them is waited for
  * until a timeout.
  *
  * <p>C corosync does not wait for its peers: it switches while others may still be loading, and discards the old
@@ -22,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * reports that it has. Confined to the service thread.
  */
 final class CryptoReconfiguration {
+    /** The id of the settings that a C node has loaded, which it does not report. */
+    static final long UNKNOWN_ID = 0;
+
     private static final long TIMEOUT_NS = 10_000_000_000L;
     private static final Logger LOGGER = LoggerFactory.getLogger("CFG");
 
@@ -39,9 +44,12 @@ final class CryptoReconfiguration {
     private final Supplier<Collection<Integer>> members;
     private final Runnable announceActivation;
     private final ServiceTimers.Timer timer;
-    private final Set<Integer> loaded = new HashSet<>();
+    /** The id of the settings that each member has last reported loading. */
+    private final Map<Integer, Long> loaded = new HashMap<>();
+
     private final Set<Integer> activated = new HashSet<>();
     private State state = State.NONE;
+    private long ownId;
     private int reloads;
     private boolean warned;
 
@@ -65,7 +73,8 @@ final class CryptoReconfiguration {
     /** Called when a cluster-wide reload starts. Other members may finish it before this node does. */
     void onReloadStarted() {
         if (reloads == 0 && state == State.NONE) {
-            clearReports();
+            loaded.clear();
+            activated.clear();
         }
         reloads++;
     }
@@ -76,10 +85,13 @@ final class CryptoReconfiguration {
     }
 
     /** Starts the cluster-wide switch to the crypto settings that this node has just loaded. */
-    void begin() {
+    void begin(final long id) {
         if (state != State.NONE) {
-            clearReports();
+            // Reports without an id are those of the previous change.
+            loaded.values().removeIf(reported -> reported == UNKNOWN_ID);
+            activated.clear();
         }
+        ownId = id;
         warned = false;
         enter(State.LOADING);
         if (!activated.isEmpty()) {
@@ -87,15 +99,10 @@ final class CryptoReconfiguration {
         }
     }
 
-    private void clearReports() {
-        loaded.clear();
-        activated.clear();
-    }
-
-    /** Records that a member has loaded the new crypto settings. */
-    void loaded(final int nodeId) {
+    /** Records that a member has loaded the crypto settings with the given id. */
+    void loaded(final int nodeId, final long id) {
         if (state != State.NONE || reloads > 0) {
-            loaded.add(nodeId);
+            loaded.put(nodeId, id);
         }
         if (state == State.LOADING) {
             activateIfLoaded();
@@ -130,7 +137,7 @@ final class CryptoReconfiguration {
                 LOGGER.warn(
                         "Keeping the old crypto settings because not every node has loaded the new ones. Fix the configuration and key on those nodes and reload again: missing={}",
                         members.get().stream()
-                                .filter(node -> !loaded.contains(node))
+                                .filter(node -> !hasLoaded(node))
                                 .map(Integer::toUnsignedString)
                                 .sorted()
                                 .toList());
@@ -139,11 +146,16 @@ final class CryptoReconfiguration {
     }
 
     private boolean activateIfLoaded() {
-        final boolean complete = loaded.containsAll(members.get());
+        final boolean complete = members.get().stream().allMatch(this::hasLoaded);
         if (complete) {
             activate();
         }
         return complete;
+    }
+
+    private boolean hasLoaded(final int nodeId) {
+        final Long id = loaded.get(nodeId);
+        return id != null && (id == ownId || id == UNKNOWN_ID);
     }
 
     private void activate() {

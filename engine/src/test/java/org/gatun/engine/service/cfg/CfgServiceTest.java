@@ -27,6 +27,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class CfgServiceTest {
+    private static final long KEY = 11;
+    private static final long OTHER_KEY = 13;
+
     private final TestRing ring = new TestRing();
     private final TestNode one = new TestNode(ring, 1, new CfgService());
     private final TestNode two = new TestNode(ring, 2, new CfgService());
@@ -270,9 +273,9 @@ final class CfgServiceTest {
     void shouldReloadOnAllNodesAndRespondAfterLocalReload() {
         one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
-        two.completeReload(new EngineControl.Reload(CsError.OK, false));
+        two.completeReload(new EngineControl.Reload(CsError.OK, 0));
         assertTrue(session.responses().isEmpty());
-        one.completeReload(new EngineControl.Reload(CsError.INVALID_PARAM, false));
+        one.completeReload(new EngineControl.Reload(CsError.INVALID_PARAM, 0));
         final MemorySegment response = session.response();
         assertEquals(CfgMessages.RELOAD_RESPONSE, ResponseHeader.id(response, 0));
         assertEquals(CsError.INVALID_PARAM, error(response));
@@ -286,25 +289,56 @@ final class CfgServiceTest {
         one.manager().dispatcher().disconnected(CfgService.ID, session);
         ring.run();
         // Node 2 has a slow disk: node 1's report arrives before node 2 has loaded its own files.
-        one.completeReload(new EngineControl.Reload(CsError.OK, true));
+        one.completeReload(new EngineControl.Reload(CsError.OK, KEY));
         ring.run();
         assertEquals(List.of("reload"), one.control());
-        two.completeReload(new EngineControl.Reload(CsError.OK, true));
+        two.completeReload(new EngineControl.Reload(CsError.OK, KEY));
         ring.run();
         assertTrue(session.responses().isEmpty());
         assertEquals(List.of("reload", "crypto ACTIVATE", "crypto CLEAN_UP"), one.control());
         assertEquals(List.of("reload", "crypto ACTIVATE", "crypto CLEAN_UP"), two.control());
     }
 
+    /** Each node has generated its own key. Using them would split the ring. */
+    @Test
+    void shouldKeepOldCryptoSettingsUntilAllMembersHaveLoadedTheSameNewOnes() {
+        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        ring.run();
+        one.completeReload(new EngineControl.Reload(CsError.OK, KEY));
+        two.completeReload(new EngineControl.Reload(CsError.OK, OTHER_KEY));
+        ring.run();
+        assertEquals(List.of("reload"), one.control());
+        assertEquals(List.of("reload"), two.control());
+
+        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        ring.run();
+        one.completeReload(new EngineControl.Reload(CsError.OK, 0));
+        two.completeReload(new EngineControl.Reload(CsError.OK, KEY));
+        ring.run();
+        assertEquals(List.of("reload", "reload", "crypto ACTIVATE", "crypto CLEAN_UP"), one.control());
+        assertEquals(one.control(), two.control());
+    }
+
+    @Test
+    void shouldCountAReportWithoutAnIdOnlyForTheCurrentChange() {
+        change.begin(OTHER_KEY);
+        change.loaded(2, CryptoReconfiguration.UNKNOWN_ID);
+        change.begin(KEY);
+        change.loaded(1, KEY);
+        assertEquals(List.of(), steps);
+        change.loaded(2, CryptoReconfiguration.UNKNOWN_ID);
+        assertEquals(List.of("ACTIVATE", "notified"), steps);
+    }
+
     @Test
     void shouldUseNewCryptoSettingsWhenAllMembersHaveThem() {
-        change.loaded(1);
-        change.loaded(2);
+        change.loaded(1, KEY);
+        change.loaded(2, KEY);
         assertEquals(List.of(), steps);
-        change.begin();
-        change.loaded(1);
+        change.begin(KEY);
+        change.loaded(1, KEY);
         assertEquals(List.of(), steps);
-        change.loaded(2);
+        change.loaded(2, KEY);
         assertEquals(List.of("ACTIVATE", "notified"), steps);
         change.activated(2);
         assertEquals(2, steps.size());
@@ -317,11 +351,11 @@ final class CfgServiceTest {
     /** A C node that reports using the new crypto settings has already discarded the old ones. */
     @Test
     void shouldUseNewCryptoSettingsWhenAMemberDoes() {
-        change.begin();
-        change.loaded(1);
+        change.begin(KEY);
+        change.loaded(1, KEY);
         change.activated(2);
         assertEquals(List.of("ACTIVATE", "notified"), steps);
-        change.loaded(2);
+        change.loaded(2, KEY);
         change.activated(1);
         assertEquals(List.of("ACTIVATE", "notified", "CLEAN_UP"), steps);
     }
@@ -334,19 +368,19 @@ final class CfgServiceTest {
     /** The member has a bad file or key, so switching to the new settings would drop it from the ring. */
     @Test
     void shouldKeepOldCryptoSettingsWhileAMemberHasNotLoadedTheNewOnes() {
-        change.begin();
-        change.loaded(1);
+        change.begin(KEY);
+        change.loaded(1, KEY);
         advanceCryptoTimers(10_000_000_000L);
         advanceCryptoTimers(20_000_000_000L);
         assertEquals(List.of("HOLD", "HOLD"), steps);
-        change.loaded(2);
+        change.loaded(2, KEY);
         assertEquals(List.of("HOLD", "HOLD", "ACTIVATE", "notified"), steps);
     }
 
     @Test
     void shouldStopWaitingForDepartedOrSilentMembers() {
-        change.begin();
-        change.loaded(1);
+        change.begin(KEY);
+        change.loaded(1, KEY);
         members.remove(2);
         advanceCryptoTimers(10_000_000_000L);
         assertEquals(List.of("ACTIVATE", "notified"), steps);
@@ -360,11 +394,11 @@ final class CfgServiceTest {
     @Test
     void shouldKeepCryptoReportsReceivedDuringReload() {
         change.onReloadStarted();
-        change.loaded(2);
+        change.loaded(2, KEY);
         change.activated(2);
         assertEquals(List.of(), steps);
         change.onReloadFinished();
-        change.begin();
+        change.begin(KEY);
         assertEquals(List.of("ACTIVATE", "notified"), steps);
         change.activated(1);
         assertEquals(List.of("ACTIVATE", "notified", "CLEAN_UP"), steps);
@@ -378,8 +412,8 @@ final class CfgServiceTest {
         one.config().put("runtime.members.2.status", ConfigValue.ofString("left"));
         one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
-        one.completeReload(new EngineControl.Reload(CsError.OK, true));
-        two.completeReload(new EngineControl.Reload(CsError.OK, true));
+        one.completeReload(new EngineControl.Reload(CsError.OK, KEY));
+        two.completeReload(new EngineControl.Reload(CsError.OK, KEY));
         ring.run();
         assertEquals(List.of("reload", "crypto ACTIVATE", "crypto CLEAN_UP"), one.control());
         session.responses().clear();
