@@ -224,6 +224,25 @@ class LinkQualityTest {
         assertTrue(longestNs.get() < 250 * MS, () -> "queueing delay: " + longestNs.get() / MS + " ms");
     }
 
+    /** Each port passes 100 packets per second, on each link. The nodes' own pings make each other's heartbeats late. */
+    @Test
+    void shouldLeaveMostOfASlowPortToTheRing() {
+        start(5, TWO_LINKS);
+        final long[] busyUntilNs = new long[cluster.nodes.size() * KnetFrame.LINKS];
+        final AtomicInteger received = new AtomicInteger();
+        queueingNs = datagram -> {
+            final int port = (hostOf(datagram.to()) - 1) * KnetFrame.LINKS + datagram.link();
+            received.addAndGet(port == 0 && isExtra(datagram) ? 1 : 0);
+            busyUntilNs[port] = Math.max(busyUntilNs[port], cluster.nowNs()) + 10 * MS;
+            return busyUntilNs[port] - cluster.nowNs();
+        };
+        for (int ms = 0; ms < 60_000; ms += 10) {
+            cluster.nodes.forEach(node -> node.knet.onLossSuspected());
+            run(10);
+        }
+        assertTrue(received.get() > 0 && received.get() < 60 * 100 / 8, () -> received + " packets");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void shouldLeaveALinkThatIsLossyForAllPeersWithinASecond(final int count) {

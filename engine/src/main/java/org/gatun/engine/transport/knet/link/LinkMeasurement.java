@@ -11,7 +11,10 @@ import org.gatun.engine.transport.knet.frame.KnetFrame;
  * pings cannot fill a queue. The rounds are at least one slot of the {@link ControlBudget} apart for each peer in the
  * nodelist, so a node also receives no more pings than that budget allows. While all links have a longer queueing delay
  * than a slot, the least of them takes its place. A round that is late on all links shows a queue that no choice of
- * link avoids, and stops the pings for a second.
+ * link avoids, and ends the measurement.
+ *
+ * <p>On a slow port the pings delay the heartbeat and the token, which would start the next measurement. A pause therefore
+ * follows each one, in proportion to its pings and to the round-trip time, which bounds how long a ping occupies a port.
  *
  * <pre>
  *  state     event                                                     next state
@@ -47,7 +50,8 @@ final class LinkMeasurement {
     /** The unanswered rounds after which the next one waits for a timeout, as kPacketThreshold of RFC 9002. */
     private static final int WINDOW = 3;
 
-    private static final long CONGESTION_HOLDOFF_NS = 1_000_000_000L;
+    /** The pause per ping, in round-trip times. On average, pings and pongs then take a sixteenth of a port at most. */
+    private static final int PAUSE_RTTS = 32;
 
     /** The peer's links by number, with {@code null} for those that are not measured. */
     private final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
@@ -64,20 +68,20 @@ final class LinkMeasurement {
 
     private long nextNs;
     private long drainEndNs;
-    private long holdoffEndNs = Long.MIN_VALUE;
 
     /**
-     * Starts to measure the links that are up, unless a measurement is running or has just found congestion.
+     * Starts to measure the links that are up, unless a measurement is running or its pause has not ended.
      *
      * @param candidates the peer's links by number
      * @param mustComplete whether to send all rounds even if the healthy links pass the first ones
+     * @param peerCount the number of this node's peers
      */
-    void start(final PeerLink[] candidates, final boolean mustComplete, final long nowNs) {
+    void start(final PeerLink[] candidates, final boolean mustComplete, final int peerCount, final long nowNs) {
         if (state != State.IDLE) {
             complete |= mustComplete;
             return;
         }
-        if (holdoffEndNs > nowNs) {
+        if (isPaused(candidates, peerCount, nowNs)) {
             return;
         }
         linkCount = 0;
@@ -92,6 +96,23 @@ final class LinkMeasurement {
         complete = mustComplete;
         rounds = 0;
         nextNs = nowNs;
+    }
+
+    /**
+     * Returns whether the pause after the last measurement lasts. The latest round-trip time of the fastest link that has
+     * replied since counts, so the pause ends when a queue has drained.
+     */
+    private boolean isPaused(final PeerLink[] candidates, final int peerCount, final long nowNs) {
+        if (rounds == 0) {
+            return false;
+        }
+        final long perPingNs = (nowNs - sentNs[rounds - 1]) / (peerCount * rounds);
+        for (final PeerLink link : candidates) {
+            if (link != null && link.rtt.hasSampleSince(sentNs[0]) && link.rtt.latestNs() <= perPingNs / PAUSE_RTTS) {
+                return false;
+            }
+        }
+        return true;
     }
 
     boolean includes(final PeerLink link) {
@@ -180,7 +201,6 @@ final class LinkMeasurement {
                     link.quality.sample.add(round, nowNs - pingNs, count);
                     if (state == State.SENDING && isLateOnAllLinks(round, nowNs)) {
                         state = State.IDLE;
-                        holdoffEndNs = nowNs + CONGESTION_HOLDOFF_NS;
                     }
                 }
             }

@@ -64,7 +64,7 @@ public final class LinkQualityMonitor {
 
     private void suspect(final PeerLink link, final long nowNs) {
         if (link.health.state() == LinkHealth.State.UP && !link.quality.isDegraded()) {
-            link.peer.measurement.start(link.peer.links, false, nowNs);
+            link.peer.measurement.start(link.peer.links, false, table.peers().length, nowNs);
             nextNs = Math.min(nextNs, link.peer.measurement.nextDeadlineNs());
         }
     }
@@ -90,9 +90,9 @@ public final class LinkQualityMonitor {
         nextNs = hinted ? nextHintNs : Long.MAX_VALUE;
         for (final KnetPeer peer : table.peers()) {
             if (recheck && hasDegradedLink(peer, true)) {
-                peer.measurement.start(peer.links, true, nowNs);
+                peer.measurement.start(peer.links, true, table.peers().length, nowNs);
             } else if (hint && peer.linksUp() > 1) {
-                peer.measurement.start(peer.links, false, nowNs);
+                peer.measurement.start(peer.links, false, table.peers().length, nowNs);
             }
             advance(peer, nowNs);
             anyDegraded |= hasDegradedLink(peer, false);
