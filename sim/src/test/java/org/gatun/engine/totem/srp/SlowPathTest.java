@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
@@ -36,10 +37,7 @@ final class SlowPathTest {
                 .filter(sent -> sent.from() == 1)
                 .mapToLong(ScriptedRing.Sent::timeNs)
                 .toArray();
-        final long longestNs = IntStream.range(1, sentNs.length)
-                .mapToLong(i -> sentNs[i] - sentNs[i - 1])
-                .max()
-                .orElseThrow();
+        final long longestNs = intervals(sentNs).max().orElseThrow();
         return Math.round((double) longestNs / MS);
     }
 
@@ -72,12 +70,21 @@ final class SlowPathTest {
     }
 
     private static long probesIn120Intervals(final ScriptedRing cluster) {
+        return probeTimesIn120Intervals(cluster).length;
+    }
+
+    private static long[] probeTimesIn120Intervals(final ScriptedRing cluster) {
         cluster.run(5000);
         final int from = cluster.wire.size();
         cluster.run(120 * 136);
         return cluster.sent(from, TotemHeader.HOLD_CANCEL).stream()
                 .filter(sent -> sent.from() == 1 && isProbe(sent.bytes()))
-                .count();
+                .mapToLong(ScriptedRing.Sent::timeNs)
+                .toArray();
+    }
+
+    private static LongStream intervals(final long[] timesNs) {
+        return IntStream.range(1, timesNs.length).mapToLong(i -> timesNs[i] - timesNs[i - 1]);
     }
 
     static boolean isProbe(final byte[] bytes) {
@@ -99,6 +106,23 @@ final class SlowPathTest {
             cluster.run(5000);
             cluster.queueingNs = (to, bytes) -> 200 * MS;
             assertEquals(120, probesIn120Intervals(cluster), 1);
+        }
+    }
+
+    /** Node 1 receives one probe of node 3 in ten, and so rates it as silent and on probation in turn. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 170})
+    void shouldSendExtraProbesForChangesOnlyOnAFastPath(final int oneWayMs) {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            cluster.loss = hop -> hop.from() * hop.to().id == 3;
+            cluster.runUntil("a ring of two", 15_000, all -> all.node(1).operational(1, 2));
+            final int[] probes = {0};
+            cluster.loss = hop -> hop.from() * hop.to().id == 3
+                    && !(hop.from() == 3 && isProbe(hop.bytes()) && ++probes[0] % 10 == 0);
+            cluster.queueingNs = (to, bytes) -> oneWayMs * MS;
+            final long[] sentNs = probeTimesIn120Intervals(cluster);
+            final long shortestNs = intervals(sentNs).min().orElseThrow();
+            assertEquals(oneWayMs == 0, shortestNs < 136 * MS, () -> shortestNs + " ns");
         }
     }
 

@@ -172,7 +172,7 @@ final class LinkStateProber {
     }
 
     /**
-     * Sends a probe if one is due or its content has changed.
+     * Sends a probe if one is due, or if its content has changed and no path is slow.
      *
      * @param known the nodes of the current ring or gather
      * @return the recent advertisements of all nodes, including this one, in a new list
@@ -183,20 +183,23 @@ final class LinkStateProber {
             detector.expireTimeouts(nowNs);
         }
         final LinkStateAdvertisement own = advertise(known, nowNs);
-        final long slowPathNs =
-                Math.min(ring.pathRoundTrips.slowPathNs(described, nowNs), MAX_INTERVALS * detector.intervalNs());
-        // Fewer probes would delay a rating, and could not tell loss from silence.
-        slowPeriodNs = slowPathNs > 0 && own.isClean() && recent.stream().allMatch(LinkStateAdvertisement::isClean)
-                ? slowPathNs
-                : 0;
         final List<LinkStateAdvertisement> relayed = new ArrayList<>(recent);
         final List<LinkStateAdvertisement> receivers =
                 recent.stream().filter(other -> needsRelays(other, nowNs)).toList();
         relayed.removeIf(other -> !isMissedByAny(other.origin(), receivers));
         final boolean changed = !own.hasSameContent(sent)
                 || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
-        // Under back pressure a probe would only lengthen the queue.
-        if ((changed || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isBackPressured()) {
+        final long slowPathNs =
+                Math.min(ring.pathRoundTrips.slowPathNs(described, nowNs), MAX_INTERVALS * detector.intervalNs());
+        // Fewer probes would delay a change or a rating, and could not tell loss from silence.
+        final boolean isSteady = slowPathNs > 0
+                && !changed
+                && own.isClean()
+                && recent.stream().allMatch(LinkStateAdvertisement::isClean);
+        slowPeriodNs = isSteady ? slowPathNs : 0;
+        // A full queue keeps changing the link state, so an extra probe for each change would keep it full. Under back
+        // pressure, any probe would only lengthen the queue.
+        if ((changed && slowPathNs == 0 || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isBackPressured()) {
             send(own, relayed, nowNs);
         }
         changedOrigins.clear();

@@ -1,7 +1,6 @@
 package org.gatun.engine.totem.srp.wire;
 
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
@@ -133,12 +132,15 @@ public record LinkStateAdvertisement(int origin, int incarnation, int sequence, 
 
     /** Returns true if the origin hears any node, and rates all that it hears as {@code CLEAN}. */
     public boolean isClean() {
-        return nodeIds()
-                        .mapToObj(this::status)
-                        .filter(status -> status != PeerStatus.SILENT)
-                        .min(Comparator.naturalOrder())
-                        .orElse(PeerStatus.SILENT)
-                == PeerStatus.CLEAN;
+        boolean hearsAny = false;
+        for (final long link : links) {
+            final PeerStatus status = STATUSES[(int) link & STATUS];
+            if (status != PeerStatus.SILENT && status != PeerStatus.CLEAN) {
+                return false;
+            }
+            hearsAny |= status == PeerStatus.CLEAN;
+        }
+        return hearsAny;
     }
 
     public PeerStatus status(final int nodeId) {
