@@ -185,6 +185,22 @@ final class SafetyTest {
         }
     }
 
+    /** Node 1 receives nothing from node 3, which has more votes and is killed 50 ms before node 1 would yield. */
+    @Test
+    void shouldAdvertiseAnExitToANodeThatIsAboutToYieldToTheExitedOne() {
+        final Fault cut = Fault.ofPaths(FaultKind.CUT, List.of(new Fault.Path(3, 1)), 0, 0)
+                .during(0, 12_000);
+        for (int seed = 1; seed <= 10; seed++) {
+            final ClusterPlan plan = new ClusterPlan(seed, 3);
+            plan.votes = List.of(1, 3, 3);
+            final SafetyHistory reference = checkedHistory(play(plan, List.of(cut)));
+            final long yieldMs = reference.views.getFirst().timeMs() - reference.startMs();
+            final Fault kill = Fault.ofNode(FaultKind.KILL, 3, 0).during(yieldMs - 50, 12_000);
+            final SafetyHistory history = checkedHistory(play(plan, List.of(cut, kill)));
+            assertEquals(List.of(1, 2), history.views.getFirst().members(), history::toString);
+        }
+    }
+
     /** Long packets are lost, so the merged ring cannot synchronise, and may seem to wait for the device. */
     @Test
     void shouldGiveUpTheQuorumAfterAnEvictionByTheDeviceIfTheMergeStalls() {

@@ -43,28 +43,33 @@ final class MergeBackoffTest {
         final ScriptedNode node = cluster.node(2);
         node.ring.forceGather();
         cluster.run(1);
-        node.inject(joinThatFailsNode2(1, 2, node.ring.ringId().sequence()));
+        node.inject(join(1, 2, node.ring.ringId().sequence(), 2));
     }
 
-    private static byte[] joinThatFailsNode2(final int from, final int nodes, final long ringSeq) {
+    private static byte[] join(final int from, final int nodes, final long ringSeq, final int... failedIds) {
         final NodeSet proc = new NodeSet();
         IntStream.rangeClosed(1, nodes).forEach(proc::add);
         final NodeSet failed = new NodeSet();
-        failed.add(2);
+        IntStream.of(failedIds).forEach(failed::add);
         final byte[] bytes = new byte[JoinMessage.LENGTH_MAX];
         return Arrays.copyOf(
                 bytes, JoinMessage.encode(new Frame(MemorySegment.ofArray(bytes)), false, from, ringSeq, proc, failed));
     }
 
-    /** Node 3 sees no response for three seconds. Backoffs of 0, 50, 100 ms and so on fill that with seven views. */
+    /**
+     * Late joins of node 3 arrive for three seconds. Only node 2 receives those that fail it. Backoffs of 0, 50, 100 ms and
+     * so on fill that time with seven views.
+     */
     @Test
     void shouldBackOffIfANodeOutsideKeepsFailingAnotherMember() {
         try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2);
             cluster.node(1).views.clear();
             for (int ms = 0; ms < 3000; ms += 50) {
-                IntStream.of(1, 2).forEach(id -> cluster.node(id).inject(joinThatFailsNode2(3, 3, 1)));
-                cluster.run(50);
+                cluster.node(1).inject(join(3, 3, 1));
+                cluster.run(10);
+                cluster.node(2).inject(join(3, 3, 1, 2));
+                cluster.run(40);
             }
             assertTrue(cluster.node(1).views.size() <= 7, cluster.node(1).views::toString);
             assertTrue(cluster.node(1).operational(1, 2));

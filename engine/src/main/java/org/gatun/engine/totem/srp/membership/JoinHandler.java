@@ -193,13 +193,6 @@ public final class JoinHandler {
 
     /** Adopts the failed list of a member, or fails a sender that has failed this node. Returns true on a change. */
     private boolean mergeFailed(final int from) {
-        // All members must back off from a node outside, or the others would admit it again.
-        final boolean forcesSplit = ring.members().contains(from)
-                ? join.failed.contains(ring.myId)
-                : join.failed.intersects(ring.members());
-        if (forcesSplit) {
-            membership.mergeBackoff.onSplit();
-        }
         if (ring.members().contains(from)) {
             return filter.mergeFailed(join, failedList);
         }

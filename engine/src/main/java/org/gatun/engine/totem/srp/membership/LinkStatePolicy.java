@@ -126,6 +126,13 @@ final class LinkStatePolicy {
         prober.activateFor(prober.periodNs() + 2 * (nowNs - probingSinceNs), nowNs);
     }
 
+    /** Advertises a departure at once, so that a peer that has missed it does not yield to the departed node. */
+    void onExclusionsChanged(final long nowNs) {
+        if (prober.isActive(nowNs)) {
+            tickWithin(minimumDelayNs(nowNs), nowNs);
+        }
+    }
+
     /** Called when another node has been added to the gather. */
     void onGatherGrown(final long nowNs) {
         gatherGrewNs = nowNs;

@@ -44,7 +44,6 @@ public final class Membership {
     final MembershipProposal proposal;
     final MembershipFilter filter;
     final LinkStatePolicy linkState;
-    final MergeBackoff mergeBackoff;
 
     private final RingContext ring;
     private final NodeSet procList;
@@ -52,6 +51,7 @@ public final class Membership {
     private final ReceiveWindow receiveWindow;
     private final Recovery recovery;
     private final FailureDetector detector;
+    private final MergeBackoff mergeBackoff;
     private final Frame joinBytes;
     /** The nodes that have sent a leave message since the last ring was installed. */
     private final NodeSet leaving = new NodeSet();
@@ -391,6 +391,7 @@ public final class Membership {
         if (!excluded.isEqualTo(failedList)
                 && (ring.state() != RingState.RECOVERY || excluded.intersects(ring.newMembers()))) {
             failedList.set(excluded);
+            linkState.onExclusionsChanged(nowNs);
             enterGather(reason, nowNs);
             deadline.onProposal(proposal.candidates(), nowNs);
         }
@@ -505,7 +506,9 @@ public final class Membership {
         detector.onInstall();
         deadline.onInstall(nowNs);
         filter.onInstall();
-        mergeBackoff.onInstall(nowNs);
+        if (ring.offers(ProtocolExtension.LINK_STATE) && !usesLinkState() && !failedList.isSubsetOf(leaving)) {
+            mergeBackoff.onSplit(nowNs);
+        }
         linkState.onInstall(excluded, nowNs);
         proposal.onInstall();
         leaving.clear();

@@ -1,6 +1,5 @@
 package org.gatun.engine.totem.srp.membership;
 
-import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingContext;
 
 /**
@@ -16,9 +15,6 @@ import org.gatun.engine.totem.srp.state.RingContext;
  */
 final class MergeBackoff {
     private final RingContext ring;
-    /** Whether a join has failed this node, or one from outside any member, since the last ring was installed. */
-    private boolean wasSplit;
-
     private long backoffNs;
     private long endNs;
 
@@ -34,17 +30,14 @@ final class MergeBackoff {
         return ring.detector.consensusNs() / 2;
     }
 
-    void onSplit() {
-        wasSplit = ring.offers(ProtocolExtension.LINK_STATE);
-    }
-
-    void onInstall(final long nowNs) {
-        if (wasSplit) {
-            final long doubledNs = Math.max(ring.parameters().join() * 1_000_000L, 2 * backoffNs);
-            backoffNs = nowNs - endNs < maximumNs() ? Math.min(doubledNs, maximumNs()) : 0;
-            endNs = nowNs + backoffNs;
-            wasSplit = false;
-        }
+    /**
+     * Called when a ring has been installed without a node of its gather that has not left. All members know that, and
+     * all must back off, because any of them could admit the node again.
+     */
+    void onSplit(final long nowNs) {
+        final long doubledNs = Math.max(ring.parameters().join() * 1_000_000L, 2 * backoffNs);
+        backoffNs = nowNs - endNs < maximumNs() ? Math.min(doubledNs, maximumNs()) : 0;
+        endNs = nowNs + backoffNs;
     }
 
     /** Returns true while nodes outside the ring must not start a gather. */
