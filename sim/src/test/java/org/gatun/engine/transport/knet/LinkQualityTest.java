@@ -224,6 +224,17 @@ class LinkQualityTest {
         assertTrue(longestNs.get() < 250 * MS, () -> "queueing delay: " + longestNs.get() / MS + " ms");
     }
 
+    /** A measurement on a long path has just passed. Its round-trip time is no reason for a pause. */
+    @Test
+    void shouldLeaveALinkOfALongPathThatDegradesAfterAMeasurement() {
+        queueingNs = datagram -> 20 * MS;
+        start(7, TWO_LINKS);
+        runWithHints(2000);
+        queueingNs = datagram -> (datagram.link() == 0 ? 170 : 20) * MS;
+        runWithHints(3000);
+        assertEquals(List.of(1), send(100));
+    }
+
     /** Each port passes 100 packets per second, on each link. The nodes' own pings make each other's heartbeats late. */
     @Test
     void shouldLeaveMostOfASlowPortToTheRing() {

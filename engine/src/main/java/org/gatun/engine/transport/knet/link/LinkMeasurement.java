@@ -14,11 +14,12 @@ import org.gatun.engine.transport.knet.frame.KnetFrame;
  * link avoids, and ends the measurement.
  *
  * <p>On a slow port the pings delay the heartbeat and the token, which would start the next measurement. A pause therefore
- * follows each one, in proportion to its pings and to the round-trip time, which bounds how long a ping occupies a port.
+ * follows each one: 40 times the queueing delay that its rounds had on all links, for each peer, and at most 5 s. The
+ * length of a path does not count, so there is no pause on an idle network.
  *
  * <pre>
  *  state     event                                                     next state
- *  IDLE      {@link #start}                                            SENDING
+ *  IDLE      {@link #start}, after the pause                           SENDING
  *  SENDING   the healthy links answered the first 8 rounds in time,    IDLE, without a rating
  *            and the measurement need not be complete
  *  SENDING   one healthy link is already bad and another is clean,     IDLE, and the links are rated
@@ -50,8 +51,11 @@ final class LinkMeasurement {
     /** The unanswered rounds after which the next one waits for a timeout, as kPacketThreshold of RFC 9002. */
     private static final int WINDOW = 3;
 
-    /** The pause per ping, in round-trip times. On average, pings and pongs then take a sixteenth of a port at most. */
-    private static final int PAUSE_RTTS = 32;
+    /** A ping and its pong then occupy a port for about a twentieth of the time. */
+    private static final int PAUSE_FACTOR = 40;
+
+    /** A link that degrades during a pause stays in use for this long at most before it is measured. */
+    private static final long MAX_PAUSE_NS = LinkQualityMonitor.RECHECK_NS;
 
     /** The peer's links by number, with {@code null} for those that are not measured. */
     private final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
@@ -81,7 +85,7 @@ final class LinkMeasurement {
             complete |= mustComplete;
             return;
         }
-        if (isPaused(candidates, peerCount, nowNs)) {
+        if (rounds > 0 && nowNs - sentNs[rounds - 1] < pauseNs(peerCount)) {
             return;
         }
         linkCount = 0;
@@ -98,21 +102,14 @@ final class LinkMeasurement {
         nextNs = nowNs;
     }
 
-    /**
-     * Returns whether the pause after the last measurement lasts. The latest round-trip time of the fastest link that has
-     * replied since counts, so the pause ends when a queue has drained.
-     */
-    private boolean isPaused(final PeerLink[] candidates, final int peerCount, final long nowNs) {
-        if (rounds == 0) {
-            return false;
+    /** Returns the pause after the last measurement. */
+    private long pauseNs(final int peerCount) {
+        long queuedNs = 0;
+        for (int round = 0; round < rounds; round++) {
+            final long delayNs = leastDelayNs(round);
+            queuedNs += delayNs == LinkSample.UNANSWERED ? 0 : delayNs;
         }
-        final long perPingNs = (nowNs - sentNs[rounds - 1]) / (peerCount * rounds);
-        for (final PeerLink link : candidates) {
-            if (link != null && link.rtt.hasSampleSince(sentNs[0]) && link.rtt.latestNs() <= perPingNs / PAUSE_RTTS) {
-                return false;
-            }
-        }
-        return true;
+        return Math.min(MAX_PAUSE_NS, PAUSE_FACTOR * peerCount * queuedNs);
     }
 
     boolean includes(final PeerLink link) {

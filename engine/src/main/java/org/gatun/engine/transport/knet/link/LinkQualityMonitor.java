@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts a {@link LinkMeasurement} on suspicion, and applies and logs the ratings. Without suspicion it sends nothing.
- * Confined to the ring thread.
+ * A measurement that is pausing ignores a suspicion. Confined to the ring thread.
  *
  * <pre>
  *  suspicion                                        peers that are measured
@@ -22,7 +22,7 @@ public final class LinkQualityMonitor {
     /** Limits the cost of spurious hints. In a large cluster the interval is twice the time that a screening takes. */
     private static final long HINT_INTERVAL_NS = 400_000_000L;
 
-    private static final long RECHECK_NS = 5_000_000_000L;
+    static final long RECHECK_NS = 5_000_000_000L;
 
     private final LinkTable table;
     private final ControlFrameSender control;
