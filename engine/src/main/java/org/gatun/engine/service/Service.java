@@ -50,6 +50,9 @@ public abstract class Service {
     /** Called on orderly engine shutdown. This is the service's last chance to send messages. */
     public void stop() {}
 
+    /** Called for each transitional and regular configuration. A restarted node leaves in one and joins in the other. */
+    public void membershipChanged(final int[] left, final int[] joined) {}
+
     /** Called if clients must see no further messages of this node until the quorum of the next ring has been reported. */
     public void holdEvents() {}
 

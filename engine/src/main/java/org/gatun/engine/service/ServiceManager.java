@@ -200,6 +200,7 @@ public final class ServiceManager implements TotemGroupListener, Agent {
             members = newMembers;
             memberKeys.update(left, joined);
             synchroniser.onConfigurationChange(transitional, ringId, newMembers);
+            loaded().forEach(service -> service.membershipChanged(left, joined));
         }
     }
 

@@ -110,6 +110,15 @@ public final class CfgService extends Service {
                 flowControlled(0, (session, request) -> shutdown.trackStop(session)));
     }
 
+    /** A node may return with other crypto settings, so its report ends when it leaves, and all report again for it. */
+    @Override
+    public void membershipChanged(final int[] left, final int[] joined) {
+        Arrays.stream(left).forEach(cryptoChange::left);
+        if (joined.length > 0 && cryptoChange.isWaitingForLoads()) {
+            sendCrypto(PHASE_ACTIVATE);
+        }
+    }
+
     @Override
     public void connected(final ClientSession session) {
         session.attach(++connectionCount);

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * Coordinates a cluster-wide switch to new crypto settings, so that every node can decrypt all traffic throughout. This
  * node starts encrypting with the new settings once every member has reported loading them, and discards the old ones
  * once every member has reported using the new ones. If a member fails to load them, for example because of a bad file
- * or key, or loads different ones, the old settings stay in use. A member that has loaded them but does not report using them is waited for
- * until a timeout.
+ * or key, or loads different ones, the old settings stay in use. A member that has loaded them but does not report
+ * using them is waited for until a timeout.
  *
  * <p>C corosync does not wait for its peers: it switches while others may still be loading, and discards the old
  * settings as soon as its own second message is delivered. This node therefore also switches as soon as any member
@@ -107,6 +107,15 @@ final class CryptoReconfiguration {
         if (state == State.LOADING) {
             activateIfLoaded();
         }
+    }
+
+    void left(final int nodeId) {
+        loaded.remove(nodeId);
+    }
+
+    /** Returns whether this node has loaded new settings, and waits for other members to load them. */
+    boolean isWaitingForLoads() {
+        return state == State.LOADING;
     }
 
     /**

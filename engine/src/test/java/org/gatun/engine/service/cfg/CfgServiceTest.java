@@ -25,6 +25,8 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class CfgServiceTest {
     private static final long KEY = 11;
@@ -317,6 +319,27 @@ final class CfgServiceTest {
         ring.run();
         assertEquals(List.of("reload", "reload", "crypto ACTIVATE", "crypto CLEAN_UP"), one.control());
         assertEquals(one.control(), two.control());
+    }
+
+    /** Node 2 loads the new key, leaves and returns. If it has restarted, it has the old key again. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCountTheReportOfAReturningMemberOnlyIfItRepeatsIt(final boolean hasRestarted) {
+        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        ring.run();
+        two.completeReload(new EngineControl.Reload(CsError.OK, KEY));
+        ring.run();
+        ring.install(1);
+        ring.install(2);
+        ring.run();
+        if (hasRestarted) {
+            new TestNode(ring, 2, new CfgService());
+        }
+        ring.install(1, 2);
+        ring.run();
+        one.completeReload(new EngineControl.Reload(CsError.OK, KEY));
+        ring.run();
+        assertEquals(!hasRestarted, one.control().contains("crypto ACTIVATE"), one.control()::toString);
     }
 
     @Test
