@@ -215,6 +215,29 @@ final class SafetyTest {
                                 .during(3000, 20_000))));
     }
 
+    /**
+     * Nodes 3 and 4 withdraw during a merge, and the others miss that. The device decides only after the others have
+     * formed a ring without them.
+     */
+    @Test
+    void shouldNotMakeTheOthersWaitForANodeThatWaitsForTheDevice() {
+        final ClusterPlan plan = new ClusterPlan(1, 4);
+        plan.device = true;
+        final List<Fault> faults = List.of(
+                Fault.ofNode(FaultKind.PAUSE, 3, 0).during(0, 20_000),
+                Fault.ofNode(FaultKind.PAUSE, 4, 0).during(0, 20_000),
+                Fault.ofPaths(FaultKind.DELAY, Fault.paths(4, (_, _) -> true), 2, 0)
+                        .during(0, 40_000));
+        final SafetyHistory reference = checkedHistory(play(plan, faults));
+        final long mergeMs = reference.views.getLast().timeMs() - reference.startMs();
+        for (long cutMs = mergeMs + 10; cutMs < mergeMs + 100; cutMs += 10) {
+            final Fault cut = Fault.ofPaths(FaultKind.CUT, Fault.paths(4, (from, to) -> from > 2 != to > 2), 0, 0)
+                    .during(cutMs, cutMs + 7000);
+            checkedHistory(
+                    play(plan, Stream.concat(faults.stream(), Stream.of(cut)).toList()));
+        }
+    }
+
     /** Node 2 reads the first new key, and node 1 only the second. */
     @Test
     void shouldKeepTheRingWhenMembersLoadDifferentKeys() {

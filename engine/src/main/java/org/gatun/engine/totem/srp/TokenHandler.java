@@ -801,7 +801,8 @@ final class TokenHandler implements OrfTokenSource {
         if (ring.state() == RingState.OPERATIONAL
                 && ring.isRep()
                 && !ring.transport.isBackPressured()
-                && !ring.isIsolated(nowNs)) {
+                && !ring.isIsolated(nowNs)
+                && !membership.deadline.hasExpired()) {
             ring.counters.membMergeDetectTx++;
             ring.multicastControl(
                     control,

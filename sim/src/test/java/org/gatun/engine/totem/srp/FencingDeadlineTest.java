@@ -200,6 +200,37 @@ final class FencingDeadlineTest {
         }
     }
 
+    /** Node 1 would ignore the joins of a gather, and so only stall the others. */
+    @Test
+    void shouldStartNoGatherOfOthersUntilItHasReportedItsOwnRing() {
+        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+            final ScriptedNode node = evictNode1(cluster);
+            cluster.runUntil("a ring of one", 2 * deadlineMs(cluster), all -> node.operational(1));
+            cluster.run(100);
+            for (int ms = 0; ms < deadlineMs(cluster); ms += 100) {
+                assertTrue(cluster.node(2).operational(2, 3), cluster.nodes::toString);
+                cluster.run(100);
+            }
+        }
+    }
+
+    /** Nodes 1 and 2 have had the device's vote, in a ring with a higher number than that of nodes 3 and 4. */
+    @Test
+    void shouldNotMistakeAnEarlierQuorumOfOtherNodesForAnEviction() {
+        try (ScriptedRing cluster = busyRing(4, 1, false)) {
+            cluster.loss = NODES_1_AND_2_CUT_OFF;
+            cluster.run(deadlineMs(cluster));
+            cluster.node(1).ring.forceGather();
+            cluster.run(1000);
+            final ScriptedNode node = cluster.node(3);
+            node.holdsSynchronisation = true;
+            cluster.loss = hop -> false;
+            cluster.runUntil("the merge", timeoutMs(cluster), all -> node.operational(1, 2, 3, 4));
+            cluster.run(deadlineMs(cluster));
+            assertFalse(hasExpired(node));
+        }
+    }
+
     /** In a {@code two_node} cluster each node is quorate alone, so the survivor may be fencing this one. */
     @Test
     void shouldReportAnEvictionEvenIfItIsQuorateAlone() {

@@ -31,9 +31,9 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * healthy nodes because of one slow link. If they need the vote of a quorum device, it waits for twice the time. A ring
  * that was installed in time may also finish waiting for the device.
  *
- * <p>This node is evicted if a commit token names a quorate ring that is later than any to which it has committed. It can
- * also infer that from the members that have <em>moved on</em>: they are in a ring that was installed without this node.
- * A restart looks the same, so only their votes matter:
+ * <p>A member has <em>moved on</em> if it is in a ring that was installed without this node. This node is then evicted if a
+ * commit token also names a quorate ring that is later than any of its own. Otherwise the members may have restarted, and
+ * their votes decide:
  * <pre>
  *  together they are        effect
  *  not quorate              none: they cannot be fencing this node
@@ -65,6 +65,8 @@ public final class FencingDeadline {
     private State state = State.STOPPED;
 
     private long deadlineNs;
+    /** The sequence number of the last ring whose complete commit token has arrived. */
+    private long committedSeq;
     /** When the next check is due. A late check reveals a pause of this process. */
     private long checkNs;
     /** When the last ring was installed. */
@@ -99,9 +101,8 @@ public final class FencingDeadline {
     /** Called with a complete commit token, which names the ring that each node comes from. */
     void onCommitted(final CommitToken token, final long nowNs) {
         onToken(nowNs);
-        if (state == State.RUNNING && token.quorateSeq > sharedSeq[members.indexOf(ring.myId)]) {
-            onEvicted(nowNs);
-        }
+        final boolean missedQuorateRing = token.quorateSeq > committedSeq;
+        committedSeq = token.ringSeq;
         for (int i = 0; i < token.members.size(); i++) {
             final int index = members.indexOf(token.members.get(i));
             if (index >= 0) {
@@ -110,6 +111,10 @@ public final class FencingDeadline {
                 }
                 sharedSeq[index] = token.ringSeq;
             }
+        }
+        // The number alone proves nothing: a device may have moved its vote to a ring with a lower one.
+        if (missedQuorateRing && movedOn.size() > 0) {
+            onEvicted(nowNs);
         }
     }
 
@@ -175,8 +180,11 @@ public final class FencingDeadline {
         ring.timers.arm(RingTimers.FENCING, 0, nowNs);
     }
 
-    /** Returns true from the moment that the node gives up its quorum until it has reported that. */
-    boolean hasExpired() {
+    /**
+     * Returns true from the moment that the node gives up its quorum until it has reported that. It ignores all other nodes
+     * meanwhile, and so must not announce itself: they would wait for it, while a quorum device waits for their ring.
+     */
+    public boolean hasExpired() {
         return state == State.EXPIRED;
     }
 

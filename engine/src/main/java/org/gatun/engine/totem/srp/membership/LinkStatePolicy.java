@@ -70,7 +70,7 @@ final class LinkStatePolicy {
         this.deadline = deadline;
         this.ring = ring;
         this.detector = ring.detector;
-        this.prober = new LinkStateProber(ring);
+        this.prober = new LinkStateProber(ring, deadline);
     }
 
     void start(final long nowNs) {
@@ -126,7 +126,7 @@ final class LinkStatePolicy {
         prober.activateFor(prober.periodNs() + 2 * (nowNs - probingSinceNs), nowNs);
     }
 
-    /** Advertises a departure at once, so that a peer that has missed it does not yield to the departed node. */
+    /** Brings the next tick forward. A peer that has missed a departure might otherwise yield to the departed node. */
     void onExclusionsChanged(final long nowNs) {
         if (prober.isActive(nowNs)) {
             tickWithin(minimumDelayNs(nowNs), nowNs);

@@ -54,6 +54,7 @@ final class LinkStateProber {
 
     private final RingContext ring;
     private final FailureDetector detector;
+    private final FencingDeadline deadline;
     private final LinkStateDatabase database;
     private final Frame bytes;
     private final NodeSet described = new NodeSet();
@@ -75,7 +76,8 @@ final class LinkStateProber {
     private long installedNs;
     private int incarnation;
 
-    LinkStateProber(final RingContext ring) {
+    LinkStateProber(final RingContext ring, final FencingDeadline deadline) {
+        this.deadline = deadline;
         this.ring = ring;
         this.detector = ring.detector;
         this.database = new LinkStateDatabase(ring);
@@ -197,9 +199,10 @@ final class LinkStateProber {
                 && own.isClean()
                 && recent.stream().allMatch(LinkStateAdvertisement::isClean);
         slowPeriodNs = isSteady ? slowPathNs : 0;
-        // A full queue keeps changing the link state, so an extra probe for each change would keep it full. Under back
-        // pressure, any probe would only lengthen the queue.
-        if ((changed && slowPathNs == 0 || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isBackPressured()) {
+        // A full queue keeps changing the link state, so an extra probe for each change would keep it full.
+        final boolean isDue = changed && slowPathNs == 0 || untilNextProbeNs(nowNs) <= 0;
+        // Under back pressure a probe would only lengthen the queue.
+        if (isDue && !ring.transport.isBackPressured() && !deadline.hasExpired()) {
             send(own, relayed, nowNs);
         }
         changedOrigins.clear();

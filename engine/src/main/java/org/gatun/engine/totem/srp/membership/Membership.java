@@ -506,7 +506,8 @@ public final class Membership {
         detector.onInstall();
         deadline.onInstall(nowNs);
         filter.onInstall();
-        if (ring.offers(ProtocolExtension.LINK_STATE) && !usesLinkState() && !failedList.isSubsetOf(leaving)) {
+        final boolean hasFailedANode = !failedList.isSubsetOf(leaving);
+        if (hasFailedANode && !usesLinkState() && ring.offers(ProtocolExtension.LINK_STATE)) {
             mergeBackoff.onSplit(nowNs);
         }
         linkState.onInstall(excluded, nowNs);

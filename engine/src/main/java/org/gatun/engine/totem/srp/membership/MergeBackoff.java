@@ -9,9 +9,10 @@ import org.gatun.engine.totem.srp.state.RingContext;
  * merge at once. If the response is still under way then, it splits them again and causes the next response. Such a
  * cycle needs no timeout, and installs rings for as long as the delay lasts.
  *
- * <p>The first such split is handled as in C corosync. After each further one, the ring ignores other nodes for twice as
- * long, until no response is under way. That takes at most half a consensus timeout, so no gather fails this node for
- * it. A split that comes later than that after the backoff counts as a first one. Confined to the ring thread.
+ * <p>Any ring that is installed without a failed node counts as a split. The first is handled as in C corosync. After each
+ * further one, the ring ignores other nodes for twice as long, until no response is under way. That takes at most half a
+ * consensus timeout, so no gather fails this node for it. A split that comes later than that after the backoff counts as
+ * a first one. Confined to the ring thread.
  */
 final class MergeBackoff {
     private final RingContext ring;
@@ -30,10 +31,7 @@ final class MergeBackoff {
         return ring.detector.consensusNs() / 2;
     }
 
-    /**
-     * Called when a ring has been installed without a node of its gather that has not left. All members know that, and
-     * all must back off, because any of them could admit the node again.
-     */
+    /** Called on every member, because any of them could admit the failed node again. */
     void onSplit(final long nowNs) {
         final long doubledNs = Math.max(ring.parameters().join() * 1_000_000L, 2 * backoffNs);
         backoffNs = nowNs - endNs < maximumNs() ? Math.min(doubledNs, maximumNs()) : 0;
