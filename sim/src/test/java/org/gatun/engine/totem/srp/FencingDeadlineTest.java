@@ -201,9 +201,10 @@ final class FencingDeadlineTest {
     }
 
     /** Node 1 would ignore the joins of a gather, and so only stall the others. */
-    @Test
-    void shouldStartNoGatherOfOthersUntilItHasReportedItsOwnRing() {
-        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStartNoGatherOfOthersUntilItHasReportedItsOwnRing(final boolean mixed) {
+        try (ScriptedRing cluster = busyRing(3, 0, mixed)) {
             final ScriptedNode node = evictNode1(cluster);
             cluster.runUntil("a ring of one", 2 * deadlineMs(cluster), all -> node.operational(1));
             cluster.run(100);
