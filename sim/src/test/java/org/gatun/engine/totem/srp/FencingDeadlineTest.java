@@ -216,8 +216,9 @@ final class FencingDeadlineTest {
     }
 
     /** Nodes 1 and 2 have had the device's vote, in a ring with a higher number than that of nodes 3 and 4. */
-    @Test
-    void shouldNotMistakeAnEarlierQuorumOfOtherNodesForAnEviction() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotMistakeAnEarlierQuorumOfOtherNodesForAnEviction(final boolean node4Restarts) {
         try (ScriptedRing cluster = busyRing(4, 1, false)) {
             cluster.loss = NODES_1_AND_2_CUT_OFF;
             cluster.run(deadlineMs(cluster));
@@ -225,6 +226,10 @@ final class FencingDeadlineTest {
             cluster.run(1000);
             final ScriptedNode node = cluster.node(3);
             node.holdsSynchronisation = true;
+            if (node4Restarts) {
+                cluster.node(4).kill();
+                cluster.node(4).start();
+            }
             cluster.loss = hop -> false;
             cluster.runUntil("the merge", timeoutMs(cluster), all -> node.operational(1, 2, 3, 4));
             cluster.run(deadlineMs(cluster));

@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp.membership;
 
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
+import java.util.Arrays;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
@@ -80,7 +81,8 @@ public final class CommitPhase {
      * been stopped, and a later ring may still be waiting for a quorum device.
      */
     private void deferMergeIfEvicted(final long nowNs) {
-        if (token.quorateSeq > quorateSeq && recovery.holdsEvents()) {
+        if (Arrays.stream(token.quorateSeq, 0, token.members.size()).anyMatch(seq -> seq > quorateSeq)
+                && recovery.holdsEvents()) {
             ring.trace.mergeDeferred();
             deadline.expire(nowNs);
         }
@@ -134,7 +136,7 @@ public final class CommitPhase {
         }
         token.capabilities &= ring.ownCapabilities;
         System.arraycopy(commitment, 0, token.commitments, mine * commitment.length, commitment.length);
-        token.quorateSeq = Math.max(token.quorateSeq, quorateSeq);
+        token.quorateSeq[mine] = quorateSeq;
         token.index = mine + 1;
     }
 

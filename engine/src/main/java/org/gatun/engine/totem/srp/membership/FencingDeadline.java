@@ -31,9 +31,9 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * healthy nodes because of one slow link. If they need the vote of a quorum device, it waits for twice the time. A ring
  * that was installed in time may also finish waiting for the device.
  *
- * <p>A member has <em>moved on</em> if it is in a ring that was installed without this node. This node is then evicted if a
- * commit token also names a quorate ring that is later than any of its own. Otherwise the members may have restarted, and
- * their votes decide:
+ * <p>A member has <em>moved on</em> if it is in a ring that was installed without this node. This node is evicted if a
+ * commit token shows that a member has been quorate since their last common ring. Without that proof, the members that
+ * have moved on may merely have restarted, and their votes decide:
  * <pre>
  *  together they are        effect
  *  not quorate              none: they cannot be fencing this node
@@ -65,8 +65,6 @@ public final class FencingDeadline {
     private State state = State.STOPPED;
 
     private long deadlineNs;
-    /** The sequence number of the last ring whose complete commit token has arrived. */
-    private long committedSeq;
     /** When the next check is due. A late check reveals a pause of this process. */
     private long checkNs;
     /** When the last ring was installed. */
@@ -101,20 +99,17 @@ public final class FencingDeadline {
     /** Called with a complete commit token, which names the ring that each node comes from. */
     void onCommitted(final CommitToken token, final long nowNs) {
         onToken(nowNs);
-        final boolean missedQuorateRing = token.quorateSeq > committedSeq;
-        committedSeq = token.ringSeq;
         for (int i = 0; i < token.members.size(); i++) {
             final int index = members.indexOf(token.members.get(i));
             if (index >= 0) {
                 if (token.oldSeq[i] > sharedSeq[index]) {
                     onMovedOn(token.members.get(i), nowNs);
                 }
+                if (token.quorateSeq[i] > sharedSeq[index]) {
+                    onEvicted(nowNs);
+                }
                 sharedSeq[index] = token.ringSeq;
             }
-        }
-        // The number alone proves nothing: a device may have moved its vote to a ring with a lower one.
-        if (missedQuorateRing && movedOn.size() > 0) {
-            onEvicted(nowNs);
         }
     }
 

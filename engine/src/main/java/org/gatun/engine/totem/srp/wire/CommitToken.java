@@ -22,18 +22,17 @@ import org.gatun.engine.totem.ExitNotice;
  * Source: corosync exec/totemsrp.c, struct memb_commit_token.
  *
  * <p>An {@link ExtensionEnvelope} may follow, with the capabilities that all members so far support and then, 16 bytes
- * for each member, the commitment to its {@link ExitNotice} or zeros. Last come the u64 {@link #quorateSeq} and the u8
- * {@link #usesLinkState}. A C node forwards the token without the envelope. On the second rotation all members therefore
- * see the same intersection, which is empty if any of them runs C corosync.
+ * for each member, the commitment to its {@link ExitNotice} or zeros. Last come the u64 {@link #quorateSeq} of each
+ * member, and the u8 {@link #usesLinkState}. A C node forwards the token without the envelope. On the second rotation all
+ * members therefore see the same intersection, which is empty if any of them runs C corosync.
  */
 public final class CommitToken {
     public static final int LENGTH = 41;
     public static final int ENTRY_LENGTH = 24;
-    private static final int TRAILER_LENGTH = Long.BYTES + Byte.BYTES;
     public static final int LENGTH_MAX = LENGTH
             + ExtensionEnvelope.CAPABILITIES_LENGTH
-            + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH) * NodeSet.MAX
-            + TRAILER_LENGTH;
+            + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH + Long.BYTES) * NodeSet.MAX
+            + Byte.BYTES;
 
     public int tokenSeq;
     public int ringRep;
@@ -47,8 +46,8 @@ public final class CommitToken {
     public final int[] received = new int[NodeSet.MAX];
     public int capabilities;
     public final byte[] commitments = new byte[ExitNotice.COMMITMENT_LENGTH * NodeSet.MAX];
-    /** The sequence number of the latest ring that any member so far has reported as quorate, or 0. */
-    public long quorateSeq;
+    /** For each member, the sequence number of the last ring that it has reported as quorate, or 0. */
+    public final long[] quorateSeq = new long[NodeSet.MAX];
     /** Whether all members so far form this ring by link-state rules. The others send no probes. */
     public boolean usesLinkState;
 
@@ -96,10 +95,13 @@ public final class CommitToken {
         final int end = LENGTH + (4 + ENTRY_LENGTH) * count;
         final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
         final int first = end + ExtensionEnvelope.CAPABILITIES_LENGTH;
-        final int last = first + commitmentsLength;
-        capabilities = frame.length() < last + TRAILER_LENGTH ? 0 : ExtensionEnvelope.capabilities(frame, end);
-        quorateSeq = capabilities == 0 ? 0 : frame.getLong(last);
-        usesLinkState = capabilities != 0 && frame.getByte(last + Long.BYTES) != 0;
+        final int seqs = first + commitmentsLength;
+        final int last = seqs + Long.BYTES * count;
+        capabilities = frame.length() <= last ? 0 : ExtensionEnvelope.capabilities(frame, end);
+        for (int i = 0; i < count; i++) {
+            quorateSeq[i] = capabilities == 0 ? 0 : frame.getLong(seqs + Long.BYTES * i);
+        }
+        usesLinkState = capabilities != 0 && frame.getByte(last) != 0;
         if (capabilities != 0) {
             MemorySegment.copy(
                     frame.segment(), ValueLayout.JAVA_BYTE, frame.offset() + first, commitments, 0, commitmentsLength);
@@ -122,7 +124,7 @@ public final class CommitToken {
         Arrays.fill(received, 0);
         capabilities = 0;
         Arrays.fill(commitments, (byte) 0);
-        quorateSeq = 0;
+        Arrays.fill(quorateSeq, 0);
         usesLinkState = true;
     }
 
@@ -150,9 +152,13 @@ public final class CommitToken {
         final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
         MemorySegment.copy(
                 commitments, 0, frame.segment(), ValueLayout.JAVA_BYTE, frame.offset() + end, commitmentsLength);
-        frame.putLong(end + commitmentsLength, quorateSeq);
-        frame.putByte(end + commitmentsLength + Long.BYTES, usesLinkState ? 1 : 0);
-        return end + commitmentsLength + TRAILER_LENGTH;
+        final int seqs = end + commitmentsLength;
+        for (int i = 0; i < count; i++) {
+            frame.putLong(seqs + Long.BYTES * i, quorateSeq[i]);
+        }
+        final int last = seqs + Long.BYTES * count;
+        frame.putByte(last, usesLinkState ? 1 : 0);
+        return last + Byte.BYTES;
     }
 
     /** Returns whether member {@code i} comes from the old ring with the given id. */
