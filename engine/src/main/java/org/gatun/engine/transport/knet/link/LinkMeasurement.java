@@ -109,7 +109,7 @@ final class LinkMeasurement {
             final long delayNs = leastDelayNs(round);
             queuedNs += delayNs == LinkSample.UNANSWERED ? 0 : delayNs;
         }
-        return Math.min(MAX_PAUSE_NS, PAUSE_FACTOR * peerCount * queuedNs);
+        return Math.min(MAX_PAUSE_NS, queuedNs * peerCount * PAUSE_FACTOR);
     }
 
     boolean includes(final PeerLink link) {
