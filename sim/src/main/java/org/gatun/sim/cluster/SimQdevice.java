@@ -26,6 +26,7 @@ final class SimQdevice extends SimSession {
     /** When {@link #doWork} is next due, on the cluster's clock. */
     long nextPollNs = NEVER;
 
+    private boolean isRegistered;
     private boolean granted;
     /** The ring of the last poll if that cast the vote, else {@code null}. */
     private RingId votedFor;
@@ -34,10 +35,13 @@ final class SimQdevice extends SimSession {
         super(host, VoteQuorumService.ID, PID);
     }
 
-    /** Connects to votequorum, which must accept connections, registers as the quorum device and tracks the rings. */
+    /** Connects to votequorum, which must accept connections, and registers as the quorum device. */
     void register() {
         connect();
         send(namedRequest(VoteQuorumMessages.QDEVICE_REGISTER, VoteQuorumMessages.NAME_REQUEST_LENGTH));
+    }
+
+    private void trackRings() {
         final MemorySegment track = request(VoteQuorumMessages.TRACK_START, VoteQuorumMessages.TRACK_START_LENGTH);
         Marshal.putInt(track, VoteQuorumMessages.TRACK_FLAGS, VoteQuorumMessages.TRACK_CHANGES);
         send(track);
@@ -66,7 +70,10 @@ final class SimQdevice extends SimSession {
     }
 
     void doWork(final long nowNs) {
-        if (nextPollNs <= nowNs) {
+        if (nextPollNs <= nowNs && ring == null) {
+            nextPollNs = NEVER;
+            trackRings();
+        } else if (nextPollNs <= nowNs) {
             nextPollNs = nowNs + POLL_NS;
             if (castsVote() && !granted) {
                 host.cluster.arbiter.onChange();
@@ -90,6 +97,11 @@ final class SimQdevice extends SimSession {
         // A poll may name a ring that the engine has just replaced. The event with the new ring follows.
         if (error != CsError.OK.code() && error != CsError.MESSAGE_ERROR.code()) {
             throw new AssertionError("node " + host.id + " refuses its quorum device: error=" + error);
+        }
+        if (!isRegistered) {
+            // The registration is a blocking call, whose response takes a token rotation.
+            isRegistered = true;
+            nextPollNs = 0;
         }
     }
 
