@@ -417,8 +417,12 @@ public final class SimCluster {
 
     /** Sends a datagram that need not be a knet frame. See {@link FaultyNetwork#send}. */
     int sendUnchecked(final Datagram datagram, final long nowNs) {
-        replayer.record(datagram);
-        return network.send(datagram, nowNs);
+        final int result = network.send(datagram, nowNs);
+        if (result == 0) {
+            // A datagram that the kernel rejects does not reach the wire.
+            replayer.record(datagram);
+        }
+        return result;
     }
 
     private void arrive(final Datagram datagram) {
