@@ -400,15 +400,21 @@ public final class SafetyChecker {
 
     /**
      * Returns true if no fault separates two nodes. If the other node is stopped, only faults that outlast its restart
-     * count.
+     * count, and cuts that have lasted for token + consensus before it stops: no node can foresee that stop.
      */
     private boolean reachesWhileUp(final int node, final int other) {
-        final long restartMs = faults.stream()
-                .filter(fault -> fault.stops(other))
-                .mapToLong(Fault::endMs)
-                .max()
-                .orElse(Long.MIN_VALUE);
-        return faults.stream().noneMatch(fault -> fault.separates(node, other) && fault.endMs() > restartMs);
+        final List<Fault> stops =
+                faults.stream().filter(fault -> fault.stops(other)).toList();
+        final long stopMs = stops.stream().mapToLong(Fault::startMs).min().orElse(Long.MAX_VALUE);
+        final long restartMs = stops.stream().mapToLong(Fault::endMs).max().orElse(Long.MIN_VALUE);
+        // The timeouts count from the last token, which precedes the fault by up to one hold.
+        final int excludedAfterMs = cluster.exclusionMs() - cluster.holdMs();
+        return faults.stream()
+                .filter(fault -> fault.separates(node, other))
+                .noneMatch(fault -> fault.endMs() > restartMs
+                        || fault.isTotal()
+                                && fault.kind().isNetworkFault()
+                                && Math.min(stopMs, fault.endMs()) - fault.startMs() >= excludedAfterMs);
     }
 
     /** By the end of a long total fault, the best possible ring has formed and is quorate, if it has the votes. */

@@ -152,6 +152,20 @@ final class SafetyCheckerTest {
                 .violates(Invariant.NO_BYSTANDERS);
     }
 
+    /** One end of the dead link must be excluded after token + consensus, whether or not the other stops later. */
+    @Test
+    void shouldNotRequireANodeToForeseeTheStopOfItsPeer() {
+        final List<Path> link13 = List.of(new Path(1, 3), new Path(3, 1));
+        new Episode(FaultKind.CUT, LONG_MS, link13, 1, 3)
+                .fault(FaultKind.SHUTDOWN, EXCLUSION_MS - HOLD_MS, LONG_MS, ISOLATED_3, 3)
+                .ring(EXCLUSION_MS - HOLD_MS, false, 1)
+                .holds();
+        new Episode(FaultKind.CUT, LONG_MS, link13, 1, 3)
+                .fault(FaultKind.SHUTDOWN, EXCLUSION_MS - HOLD_MS - 1, LONG_MS, ISOLATED_3, 3)
+                .ring(EXCLUSION_MS, false, 1)
+                .violates(Invariant.NO_BYSTANDERS);
+    }
+
     @Test
     void shouldRequireAMinorityToLoseQuorumByTheDeadline() {
         final int deadlineMs = EXCLUSION_MS + CONSENSUS_MS + SKEW_MS;
