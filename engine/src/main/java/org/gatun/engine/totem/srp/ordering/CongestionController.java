@@ -11,7 +11,7 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
  * <ul>
  *   <li><b>Delay.</b> Each visit scales the window by the ratio of a target to the last rotation time, but at most by a
  *       factor of two. The target is a multiple of the minimum rotation time. To keep that minimum current under load,
- *       all Gatun nodes leave the same rotations nearly empty, like ProbeRTT in BBR.
+ *       all bulk senders leave the same rotations nearly empty, like ProbeRTT in BBR.
  *   <li><b>Loss.</b> A full switch queue drops the end of a burst, and often the token behind it. The window therefore
  *       halves when a run of messages is lost, or messages and the token. Random loss seldom does either, and only slows
  *       the growth. After an overflow, the window stays at the last size that passed for a while, like the plateau
@@ -181,8 +181,12 @@ final class CongestionController {
         final int scaled = (int) (window * Math.clamp(targetNs / elapsedNs, 0.5, maxGain));
         final long ceiling = plateauVisits > 0 && stalls == 0 ? plateauBytes : (long) maxMessages * frameLength;
         window = (int) Math.max((long) maxMessages * PACKET, Math.min(scaled, Math.min(receiveBufferBytes, ceiling)));
-        final boolean probes =
-                !mayHaveBeenHeld && Integer.remainderUnsigned(rotation, RoundTripEstimator.MIN_EPOCH) < PROBE_ROTATIONS;
+        // A sender that stays far below the minimum window adds little to a rotation, and a probe would only delay it.
+        final boolean wasProbing = allowedBytes == 0;
+        final boolean isLoaded = wasProbing || sentBytes > maxMessages * PACKET / 2;
+        final boolean probes = isLoaded
+                && !mayHaveBeenHeld
+                && Integer.remainderUnsigned(rotation, RoundTripEstimator.MIN_EPOCH) < PROBE_ROTATIONS;
         allowedBytes = probes ? 0 : window;
         passedBytes = mayHaveBeenHeld && !isMixed ? 0 : passedBytes;
         visitNs = nowNs;

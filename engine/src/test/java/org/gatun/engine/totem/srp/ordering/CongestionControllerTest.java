@@ -112,6 +112,15 @@ class CongestionControllerTest {
     }
 
     @Test
+    void shouldNotMakeALightSenderWaitForTheProbeRotations() {
+        for (int rotation = 2; rotation < 200; rotation++) {
+            begin(rotation, false, false);
+            assertTrue(controller.tryConsume(5000), "rotation " + rotation);
+            nowNs += 1_000_000;
+        }
+    }
+
+    @Test
     void shouldSendImmediatelyWhenTokenWasHeld() {
         assertEquals(1, frames(64, true, LONG));
         assertEquals(MAX_MESSAGES, frames(65, true, 1500));
