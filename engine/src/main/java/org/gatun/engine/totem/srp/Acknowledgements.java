@@ -13,8 +13,8 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 /**
  * Keeps a node that is cut off from delivering its own messages, which clients such as pmxcfs take for completed writes.
  * C corosync numbers a message only when the token has just arrived. A message that is numbered from a reservation, with
- * a token that was parked here, or at the first visit after parking is <em>unacknowledged</em>. Its sender's delivery stops
- * at it until one of these happens:
+ * a token that was parked here, or at the first visit after the token was parked is <em>unacknowledged</em>. A flag in its
+ * header shows that. Its sender's delivery stops at it until one of these happens:
  * <ul>
  * <li>All of the sender's <em>witnesses</em> have acknowledged it, or a later one. They are its predecessors in the ring,
  * as many as it needs to be quorate without a quorum device. A node that has no quorum to lose needs none.
@@ -128,12 +128,12 @@ final class Acknowledgements {
 
     // ---- the witness
 
-    /** Handles a new frame of another member while the token is parked. */
+    /** Handles a new frame of another member. */
     void onMessage(final Frame frame) {
         final int from = McastMessage.systemFrom(frame);
         if (McastMessage.isSkip(frame)) {
             onAcknowledged(from, McastMessage.skipCause(frame));
-        } else if (witnessed.contains(from)) {
+        } else if (McastMessage.requestsAcknowledgement(frame) && witnessed.contains(from)) {
             received[witnessed.indexOf(from)] = McastMessage.seq(frame);
             due.add(from);
         }

@@ -305,9 +305,7 @@ final class ReservationHandler {
         if (!McastMessage.isSkip(frame)) {
             onSender(McastMessage.systemFrom(frame));
         }
-        if (isParked()) {
-            acknowledgements.onMessage(frame);
-        }
+        acknowledgements.onMessage(frame);
         return isParked() || table.size() > 0;
     }
 

@@ -65,6 +65,8 @@ final class TokenHandler implements OrfTokenSource {
 
     /** The token's aru_addr at the same time. */
     private int lastAruAddr;
+    /** The token's count of holds and retransmissions at the same time. */
+    private int lastDelays;
     /** The token's aru when it last left this node. */
     private int passedAru;
     /** Consecutive visits on which the aru was unchanged and below the token's seq. */
@@ -233,6 +235,8 @@ final class TokenHandler implements OrfTokenSource {
         // Without a busy member, the token has been parked or soon will be.
         final boolean mayHaveBeenHeld = holdExpected || wasParked || reservations.isActive() && token.rotations == 0;
         sender.beginVisit(token, mayHaveBeenHeld, nowNs);
+        final boolean hasRested = wasParked && token.delays != lastDelays;
+        lastDelays = token.delays;
 
         ring.lossRecovery.onToken(token.delays, nowNs);
         final boolean mayPark = reservations.beginVisit(token, isBusy(), nowNs) && !requested;
@@ -248,7 +252,7 @@ final class TokenHandler implements OrfTokenSource {
         if (ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0)) {
             holdExpected = false;
         }
-        sendMessages(allowed, retransmitted, wasParked, nowNs);
+        sendMessages(allowed, retransmitted, hasRested, nowNs);
         updateAru();
         if (hasFailedToReceive(aruBefore, nowNs)) {
             ring.transport.flush();
@@ -309,7 +313,7 @@ final class TokenHandler implements OrfTokenSource {
     /** Numbers messages with the token. One that has rested may have outlived a partition, and so proves nothing. */
     private void sendMessages(final int allowed, final int before, final boolean hasRested, final long nowNs) {
         final int next = token.seq + 1;
-        sender.sendMessages(token, allowed, before, nowNs);
+        sender.sendMessages(token, allowed, before, hasRested, nowNs);
         if (hasRested && sender.hasSentNew()) {
             acknowledgements.await(next, token.seq);
         }

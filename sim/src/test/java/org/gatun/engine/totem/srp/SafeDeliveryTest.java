@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedNode;
@@ -105,8 +106,9 @@ final class SafeDeliveryTest {
             cluster.run(1000);
             assertEquals(List.of("1:1"), cluster.node(2).events);
             assertTrue(
-                    cluster.sent(0, TotemHeader.MCAST).stream().allMatch(sent -> sent.isSkip() || sent.getInt(41) == 0),
-                    "the guarantee field is 0, as from C nodes");
+                    cluster.sent(0, TotemHeader.MCAST).stream()
+                            .allMatch(sent -> (sent.getInt(41) & McastMessage.SAFE) == 0),
+                    "no message is flagged as safe");
         }
     }
 

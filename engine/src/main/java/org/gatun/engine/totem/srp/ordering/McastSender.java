@@ -308,8 +308,10 @@ public final class McastSender {
      * Multicasts at most {@code allowed} queued messages and updates the token's fcc and backlog.
      *
      * @param before the number of messages already sent during this visit
+     * @param hasRested whether the token may have waited while it was parked, so that the messages need acknowledgements
      */
-    public void sendMessages(final OrfToken token, final int allowed, final int before, final long nowNs) {
+    public void sendMessages(
+            final OrfToken token, final int allowed, final int before, final boolean hasRested, final long nowNs) {
         check(ring.lastToken.state() == TokenState.VISITING, "the token numbers messages only during a visit");
         check(ring.isMyRing(token.ringRep, token.ringSeq), "messages are numbered by their own ring's token");
         int left = Math.max(0, allowed - sentReserved);
@@ -342,6 +344,9 @@ public final class McastSender {
             if (frame == null) {
                 break;
             }
+            if (hasRested) {
+                McastMessage.requestAcknowledgement(frame);
+            }
             multicastNew(frame, ++token.seq, nowNs);
             sent += isFurtherPart ? 0 : 1;
             isFurtherPart = !recovering && restartLength == 0 && isSplitting();
@@ -371,6 +376,7 @@ public final class McastSender {
         if (frame == null) {
             return false;
         }
+        McastMessage.requestAcknowledgement(frame);
         multicastNew(frame, seq, nowNs);
         sentReserved += isFurtherPart ? 0 : 1;
         isFurtherPart = restartLength == 0 && isSplitting();

@@ -10,7 +10,7 @@ package org.gatun.engine.totem.srp.wire;
  *      21     4  this_seqno   u32     counts all mcasts of the sender, and is ignored; in a skip, its cause
  *      25    12  ring_id      struct  u32 rep, u64 seq
  *      37     4  node_id      u32     0; in a skip, u16 stride and u16 count
- *      41     4  guarantee    u32     2 safe, 4 owed, 8 skip; C nodes have 0 and 1 here and ignore it
+ *      41     4  guarantee    u32     2 safe, 4 owed, 8 skip, 16 acknowledge; C nodes have 0 and 1 here and ignore it
  *      45     …  payload              a totempg packet, or a whole older mcast when encapsulated
  * </pre>
  * A <em>safe</em> message is delivered only once all members have received it, and is sent only in rings whose members
@@ -38,6 +38,7 @@ public final class McastMessage {
 
     private static final int OWED = 4;
     private static final int SKIP = 8;
+    private static final int ACKNOWLEDGE = 16;
 
     /** The most numbers in one skip, which bounds the work of a receiver. */
     public static final int SKIP_MAX = 255;
@@ -75,6 +76,15 @@ public final class McastMessage {
 
     public static void setOwed(final Frame frame) {
         frame.putInt(GUARANTEE, frame.getInt(GUARANTEE) | OWED);
+    }
+
+    /** Returns whether the sender waits for the acknowledgements of its witnesses. */
+    public static boolean requestsAcknowledgement(final Frame frame) {
+        return (frame.getInt(GUARANTEE) & ACKNOWLEDGE) != 0;
+    }
+
+    public static void requestAcknowledgement(final Frame frame) {
+        frame.putInt(GUARANTEE, frame.getInt(GUARANTEE) | ACKNOWLEDGE);
     }
 
     public static boolean isSkip(final Frame frame) {
