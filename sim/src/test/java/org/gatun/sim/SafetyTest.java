@@ -255,6 +255,22 @@ final class SafetyTest {
         assertEquals(List.of(), history.views, history::toString);
     }
 
+    /** Node 3 leaves, and a rotation of the other four takes 40 ms. */
+    @ParameterizedTest
+    @CsvSource({"GATUN, 10", "C_STAND_IN, 18"})
+    void shouldReportANewRingAfterFewerRotationsThanCCorosync(final ClusterPlan.Engine engine, final int rotations) {
+        final Fault delay = Fault.ofPaths(FaultKind.DELAY, Fault.paths(5, (_, _) -> true), 10, 0);
+        final Fault shutdown = Fault.ofNode(FaultKind.SHUTDOWN, 3, 0);
+        final SafetyHistory history = checkedHistory(
+                play(new ClusterPlan(1, 5).with(engine), List.of(delay.during(0, 9000), shutdown.during(3000, 9000))));
+        final long reportedMs = history.quorums.stream()
+                .filter(quorum -> quorum.members().size() == 4)
+                .mapToLong(SafetyHistory.Quorum::timeMs)
+                .max()
+                .orElseThrow();
+        assertEquals(rotations, (reportedMs - history.startMs() - 3000) / 40.0, 0.5, history::toString);
+    }
+
     /** The device polls as soon as the engine resumes, and its timeout must count from then. */
     @Test
     void shouldKeepTheVoteOfTheQuorumDeviceAfterAPause() {

@@ -193,6 +193,7 @@ public final class Engine implements EngineControl {
     /** Adapts the engine to the protocol extensions that a newly installed ring supports. */
     private void onRingInstalled() {
         safeDelivery = ring.supports(ProtocolExtension.SAFE_DELIVERY);
+        services.setEagerSynchronisation(ring.supports(ProtocolExtension.FAST_FORMATION));
         // A C node would log the notice as an invalid packet.
         environment.setExitNoticeRecipients(ring.supports(ProtocolExtension.EXIT_NOTICE) ? ring.members() : new int[0]);
     }

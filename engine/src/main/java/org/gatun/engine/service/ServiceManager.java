@@ -97,6 +97,11 @@ public final class ServiceManager implements TotemGroupListener, Agent {
         return dispatcher;
     }
 
+    /** Sets whether the services synchronise without waiting for token visits, which they do in C corosync. */
+    public void setEagerSynchronisation(final boolean eager) {
+        synchroniser.setEager(eager);
+    }
+
     int[] members() {
         return members;
     }

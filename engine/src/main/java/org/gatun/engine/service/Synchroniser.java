@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *  state    event                           next     action
  *  any      regular configuration           BUILD    init each local service; send service build
  *  BUILD    last service build              PROCESS  merge the service lists
- *  PROCESS  token visit, service done       BARRIER  send barrier
+ *  PROCESS  the service is done             BARRIER  send barrier
  *  BARRIER  last barrier                    PROCESS  activate; go to the next service, or
  *                                           IDLE     complete after the last one
  *  PROCESS  configuration change            IDLE     abort the current service
@@ -83,6 +83,7 @@ final class Synchroniser {
     private boolean inProgress = true;
     private boolean buildUnsent;
     private boolean processed;
+    private boolean isEager;
 
     /**
      * Creates a synchroniser, which counts as in progress until the first configuration has been synchronised.
@@ -100,6 +101,11 @@ final class Synchroniser {
     void add(final int id, final String name, final SyncService service) {
         local.add(new Round(id, name, service));
         local.sort(Comparator.comparingInt(Round::id));
+    }
+
+    /** Sets whether a round begins at once. In C corosync it begins after the next token visit, which costs a rotation. */
+    void setEager(final boolean eager) {
+        isEager = eager;
     }
 
     /** Returns whether synchronisation is in progress, in which case clients must wait. */
@@ -224,7 +230,11 @@ final class Synchroniser {
         Arrays.fill(received, false);
         processed = false;
         state = State.PROCESS;
-        groups.requestTokenCallback();
+        if (isEager) {
+            process();
+        } else {
+            groups.requestTokenCallback();
+        }
     }
 
     private void process() {

@@ -27,7 +27,12 @@ public enum ProtocolExtension {
      */
     SESSION_KEYS(6),
     /** The representative parks an idle token, and reserves sequence numbers. Requires {@link #FAST_RETRANSMIT}. */
-    RESERVATIONS(7);
+    RESERVATIONS(7),
+    /**
+     * A new ring makes fewer idle rotations. An empty recovery takes two instead of four, and each service synchronises as
+     * soon as the previous one has. Requires {@link #FAST_RETRANSMIT}.
+     */
+    FAST_FORMATION(8);
 
     private final int bit;
 

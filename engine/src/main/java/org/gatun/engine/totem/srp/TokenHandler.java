@@ -132,8 +132,9 @@ final class TokenHandler implements OrfTokenSource {
     public void originate(final long nowNs) {
         token.seq = ring.firstSeq();
         token.tokenSeq = ring.firstSeq();
-        token.aru = ring.firstSeq() - 1;
-        token.aruAddr = ring.myId;
+        // C corosync starts below the seq, which takes a rotation to correct.
+        token.aru = ring.usesFastFormation() ? ring.firstSeq() : ring.firstSeq() - 1;
+        token.aruAddr = ring.usesFastFormation() ? 0 : ring.myId;
         token.ringRep = ring.rep();
         token.ringSeq = ring.seq();
         token.backlog = 0;

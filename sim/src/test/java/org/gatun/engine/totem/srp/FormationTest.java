@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
@@ -107,6 +108,7 @@ final class FormationTest {
     @Test
     void shouldAdmitThirdNode() {
         try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
+            cluster.node(3).capabilities.remove(ProtocolExtension.FAST_FORMATION);
             cluster.node(1).stored = 8;
             cluster.form(1, 2);
             assertEquals("1.11", cluster.node(2).ring.ringId().toString());

@@ -46,6 +46,24 @@ final class RecoveryTest {
         cluster.loss = hop -> false;
     }
 
+    /** The token's sequence number counts its hops. The member that has the message is the last on the commit token. */
+    @ParameterizedTest
+    @CsvSource({"false, 2", "true, 6"})
+    void shouldShortenTheRecoveryOnlyIfNoMemberLacksAMessage(final boolean lacksMessage, final int rotations) {
+        try (ScriptedRing cluster = ring(0)) {
+            cluster.loss = hop -> lacksMessage && hop.type() == TotemHeader.MCAST && hop.to().id != 3;
+            cluster.node(3).send(1);
+            cluster.run(100);
+            cluster.node(1).views.clear();
+            cluster.node(1).ring.forceGather();
+            cluster.runUntil("a commit", 100, all -> all.node(1).ring.state() == RingState.COMMIT);
+            cluster.loss = hop -> false;
+            cluster.runUntil("a ring", 100, all -> !all.node(1).views.isEmpty());
+            assertEquals(3 * rotations, cluster.node(1).tokenSeqWhenOperational);
+            assertEquals("3:1", cluster.node(1).events.getFirst());
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 0x7fff_fff8, 0xffff_fff0, -2})
     void shouldDeliverRecoveredMessagesInOldConfiguration(final int firstSeq) {

@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp.membership;
 
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
+import java.util.Arrays;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.ordering.McastSender;
@@ -19,6 +20,9 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
  * enters the operational state. Confined to the ring thread.
  */
 public final class Recovery {
+    /** The consecutive visits without the retransmission flag which show that no member has more to retransmit. */
+    private static final int QUIET_VISITS = 2;
+
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
     private final McastSender sender;
@@ -86,8 +90,12 @@ public final class Recovery {
         if (!allReceived) {
             ring.trace.recoveryOriginates(sender.originate(low, oldRing.highSeq(), transMembers.size()));
         }
+        final boolean isEmpty = ring.usesFastFormation()
+                && Arrays.stream(token.received, 0, token.members.size()).allMatch(received -> received != 0);
         installSeq = ring.firstSeq();
-        retransFlgCount = 0;
+        // The commit token may already show that no member has anything to retransmit. An abort then has nothing to
+        // keep.
+        retransFlgCount = isEmpty ? QUIET_VISITS : 0;
         rotationCounter = 0;
         setRetransFlg = false;
         flagVisits = ring.hasCMember() ? 2 : 0;
@@ -133,10 +141,10 @@ public final class Recovery {
             setRetransFlg = false;
         }
         retransFlgCount = token.retransFlg == 0 ? retransFlgCount + 1 : 0;
-        if (retransFlgCount == 2) {
+        if (retransFlgCount == QUIET_VISITS) {
             installSeq = token.seq;
         }
-        if (retransFlgCount >= 3 && SequenceNumbers.lessOrEqual(installSeq, token.aru)) {
+        if (retransFlgCount > QUIET_VISITS && SequenceNumbers.lessOrEqual(installSeq, token.aru)) {
             rotationCounter++;
         } else {
             rotationCounter = 0;
@@ -151,7 +159,7 @@ public final class Recovery {
     void abort() {
         if (ring.state() == RingState.RECOVERY
                 && ring.supports(ProtocolExtension.SAFE_DELIVERY)
-                && retransFlgCount >= 2
+                && retransFlgCount >= QUIET_VISITS
                 && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
             receiveWindow.keepRecovered(transMembers);
         }

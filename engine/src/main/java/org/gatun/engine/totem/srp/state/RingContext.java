@@ -174,6 +174,11 @@ public final class RingContext {
         return ProtocolExtension.RESERVATIONS.isIn(committedCapabilities) && !hasCTiming();
     }
 
+    /** Returns true if the members of the ring {@link #id} have agreed on {@link ProtocolExtension#FAST_FORMATION}. */
+    public boolean usesFastFormation() {
+        return ProtocolExtension.FAST_FORMATION.isIn(committedCapabilities) && !hasCTiming();
+    }
+
     /** Records the capabilities that the commit token has collected when this node forwards it. */
     public void onCommitToken(final int collected) {
         committedCapabilities = collected;
