@@ -237,6 +237,23 @@ final class FencingDeadlineTest {
         }
     }
 
+    /** Nodes 1 and 2 have installed a ring of their own, but have not reported its quorum, when the majority restarts. */
+    @Test
+    void shouldLearnOfAnEvictionFromNodesThatAreNoLongerMembers() {
+        try (ScriptedRing cluster = busyRing(5, 0, false)) {
+            final ScriptedNode node = cluster.node(1);
+            node.holdsSynchronisation = true;
+            IntStream.of(3, 4, 5).forEach(id -> cluster.node(id).leave());
+            cluster.runUntil("a ring of two", 100, all -> node.operational(1, 2));
+            cluster.loss = NODES_1_AND_2_CUT_OFF;
+            IntStream.of(3, 4, 5).forEach(id -> cluster.node(id).start());
+            cluster.runUntil("a ring of three", 100, all -> all.node(3).operational(3, 4, 5));
+            // Each node now hears all others, but no merge completes, and no commit token shows the eviction.
+            cluster.loss = hop -> hop.type() == TotemHeader.COMMIT_TOKEN;
+            cluster.runUntil("a ring of one", 2 * node.parameters.consensus(), all -> hasExpired(node));
+        }
+    }
+
     /** In a {@code two_node} cluster each node is quorate alone, so the survivor may be fencing this one. */
     @Test
     void shouldReportAnEvictionEvenIfItIsQuorateAlone() {

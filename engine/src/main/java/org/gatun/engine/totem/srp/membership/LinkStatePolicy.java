@@ -249,9 +249,10 @@ final class LinkStatePolicy {
         boolean evicted = false;
         for (int i = 0; i < candidates.size(); i++) {
             final int nodeId = candidates.get(i);
-            final boolean movedOn = ring.members().contains(nodeId) && graph.hasMovedOn(nodeId);
+            final boolean movedOn = graph.hasMovedOn(nodeId);
             if (movedOn) {
-                evicted = true;
+                evicted |= ring.members().contains(nodeId);
+                // The quorum that this node has reported may be that of an earlier ring than the installed one.
                 graph.membersWith(nodeId).forEach(member -> deadline.onMovedOn(member, nowNs));
             }
             final boolean unwanted = ring.members().contains(nodeId)
