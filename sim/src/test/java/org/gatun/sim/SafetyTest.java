@@ -271,6 +271,23 @@ final class SafetyTest {
         assertEquals(rotations, (reportedMs - history.startMs() - 3000) / 40.0, 0.5, history::toString);
     }
 
+    /** The socket of node 1 is full when libknet's pings announce the restart, and the new sequence numbers are lower. */
+    @Test
+    void shouldAcceptTheFramesOfACNodeThatRestartedDuringAPause() {
+        final ClusterPlan plan = new ClusterPlan(1, 2);
+        plan.engines = List.of(ClusterPlan.Engine.GATUN, ClusterPlan.Engine.C_STAND_IN);
+        plan.links = 1;
+        plan.tokenMs = 1000;
+        final SafetyHistory history = checkedHistory(play(
+                plan,
+                List.of(
+                        Fault.ofNode(FaultKind.PAUSE, 1, 0).during(20_000, 30_000),
+                        Fault.ofPaths(FaultKind.CUT, List.of(new Fault.Path(2, 1)), 0, 0)
+                                .during(21_000, 29_999),
+                        Fault.ofNode(FaultKind.KILL, 2, 0).during(22_000, 23_000))));
+        assertEquals(2, history.quorumAt(1, history.endMs() + 3000).members().size(), history::toString);
+    }
+
     /** The device polls as soon as the engine resumes, and its timeout must count from then. */
     @Test
     void shouldKeepTheVoteOfTheQuorumDeviceAfterAPause() {

@@ -72,6 +72,10 @@ public final class LinkMonitor {
                 // Discount the pause: a link that went down now would drop what has arrived during it.
                 link.health.skip(lateNs, nowNs);
             }
+            if (lateNs > link.health.timeoutNs()) {
+                // The peer may have restarted meanwhile, and a full socket has then dropped the pings that announce it.
+                link.peer.window.restart();
+            }
             link.health.setPacing(link.peer.isReachable() ? LinkHealth.Pacing.NORMAL : unreachablePacing);
             service(link);
         }
