@@ -335,6 +335,26 @@ final class SafetyTest {
                 history::toString);
     }
 
+    /** Node 1 runs C corosync, so the gather follows its rules. Only its own joins come 20 times per second. */
+    @Test
+    void shouldAdmitARestartedNodeToAMixedRingOnSlowPorts() {
+        final ClusterPlan plan = new ClusterPlan(1, 7);
+        plan.links = 1;
+        plan.encrypted = true;
+        plan.engines = IntStream.rangeClosed(1, 7)
+                .mapToObj(node -> node == 1 ? ClusterPlan.Engine.C_STAND_IN : ClusterPlan.Engine.GATUN)
+                .toList();
+        final Fault ports = Fault.ofPaths(FaultKind.PORT_BYTE_RATE, Fault.paths(7, (_, _) -> true), 64, 60_000);
+        final Fault kill = Fault.ofNode(FaultKind.KILL, 6, 0);
+        final SafetyHistory history =
+                checkedHistory(play(plan, List.of(ports.during(0, 45_000), kill.during(5000, 10_000))));
+        // Twice token + consensus.
+        assertEquals(
+                7,
+                history.quorumAt(6, history.lastRestartMs() + 27_500).members().size(),
+                history::toString);
+    }
+
     /** Shows that the forgeries are well-formed and are rejected only because the attacker has no key. */
     @Test
     void shouldLetForgerChangeMembershipOnlyWithoutEncryption() {

@@ -221,7 +221,8 @@ public final class Membership {
 
     /** Sends the join again, unless the last one is still under way on a slow path. */
     public void repeatJoin(final long nowNs) {
-        if (!usesLinkState() || nowNs - lastJoinNs >= ring.pathRoundTrips.slowPathNs(proposal.candidates(), nowNs)) {
+        if (!ring.offers(ProtocolExtension.LINK_STATE)
+                || nowNs - lastJoinNs >= ring.pathRoundTrips.slowPathNs(proposal.candidates(), nowNs)) {
             sendJoin(nowNs);
         }
     }
