@@ -255,6 +255,28 @@ final class SafetyTest {
         assertEquals(List.of(), history.views, history::toString);
     }
 
+    /**
+     * Path 3-1 is cut while node 1 returns, so the ring of all never reports its quorum. The deadline of the ring of nodes 2
+     * and 3 then passes while nodes 1 and 2 form a majority.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {1800, 1900, 2000, 2100, 2200})
+    void shouldCountAReturningNodeTowardsTheMajorityAtTheDeadline(final int cutMs) {
+        final ClusterPlan plan = new ClusterPlan(1, 3);
+        plan.tokenMs = 1000;
+        plan.tokenGrows = false;
+        final SafetyHistory history = checkedHistory(play(
+                plan,
+                List.of(
+                        Fault.ofPaths(FaultKind.DELAY, Fault.paths(3, (_, _) -> true), 30, 0)
+                                .during(0, 10_000),
+                        Fault.ofNode(FaultKind.KILL, 1, 0).during(500, 1400),
+                        Fault.ofPaths(FaultKind.CUT, List.of(new Fault.Path(3, 1)), 0, 0)
+                                .during(cutMs, 7000))));
+        assertTrue(
+                history.quorums.stream().allMatch(quorum -> quorum.quorate() || quorum.node() != 2), history::toString);
+    }
+
     /** Node 3 leaves, and a rotation of the other four takes 40 ms. */
     @ParameterizedTest
     @CsvSource({"GATUN, 10", "C_STAND_IN, 18"})

@@ -22,7 +22,7 @@ public interface QuorumRule {
     /**
      * Returns the outcome for a partition.
      *
-     * @param partition the ids of some members, with or without this node
+     * @param partition the ids of some nodes, with or without this one. A node whose votes are not known has none.
      */
     Outcome apply(int[] partition);
 

@@ -178,15 +178,19 @@ final class QuorumCalculator {
         listener.onRecalculated();
     }
 
-    /** Returns which subsets of the current members would stay quorate. */
+    /** Returns which sets of current and former members would be quorate. */
     QuorumRule rule() {
         if (!quorate) {
             return QuorumRule.NONE;
         }
         // With master_wins, the device's vote for one member makes its partition quorate.
         final int deviceVotes = masterWinsAllowed ? quorum : device.votes;
+        // Once the expected votes have been lowered, former members could complete two quorums at once.
+        final boolean countsFormer =
+                nodes.stream().mapToLong(node -> node.votes).sum() + device.votes <= us.expectedVotes;
         return new VoteSnapshot(
-                memberNodes().collect(Collectors.toUnmodifiableMap(node -> node.id, node -> node.votes)),
+                (countsFormer ? nodes.stream() : memberNodes())
+                        .collect(Collectors.toUnmodifiableMap(node -> node.id, node -> node.votes)),
                 threshold(members),
                 us.is(VoteNode.FLAG_QDEVICE_REGISTERED) ? deviceVotes : 0);
     }

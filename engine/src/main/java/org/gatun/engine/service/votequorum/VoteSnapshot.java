@@ -7,7 +7,7 @@ import org.gatun.engine.totem.QuorumRule;
 /**
  * The votes of a quorate ring, as {@link QuorumCalculator} has counted them. Immutable.
  *
- * @param votes the votes of the members, by node id
+ * @param votes the votes of the nodes that may count, by node id
  * @param deviceVotes the most that the quorum device can add, or 0 if none is registered
  */
 record VoteSnapshot(Map<Integer, Integer> votes, QuorumThreshold threshold, int deviceVotes) implements QuorumRule {

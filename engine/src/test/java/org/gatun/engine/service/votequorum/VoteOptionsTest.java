@@ -141,6 +141,20 @@ final class VoteOptionsTest {
         }
     }
 
+    @Test
+    void shouldPredictWithTheVotesOfFormerMembersUntilTheExpectedVotesAreLowered() {
+        final InMemoryQuorumCluster cluster = InMemoryQuorumCluster.weighted(NONE, 1, 1, 1, 1, 1)
+                .start(1, 2, 3, 4, 5)
+                .ring(1, 2, 3, 4, 5)
+                .ring(1, 2, 3);
+        assertEquals(
+                QuorumRule.Outcome.UNCHANGED,
+                cluster.node(1).ring().quorumRule().apply(new int[] {1, 4, 5}));
+        assertEquals(CsError.OK, cluster.setExpected(1, 3));
+        assertEquals(
+                QuorumRule.Outcome.LOST, cluster.node(1).ring().quorumRule().apply(new int[] {1, 4, 5}));
+    }
+
     @ParameterizedTest
     @CsvSource({"1, yes 5 5 3 3", "2 3, no 5 5 2 3", "1 2, yes 5 5 4 3"})
     void shouldCountWeightedVotes(final String members, final String view) {

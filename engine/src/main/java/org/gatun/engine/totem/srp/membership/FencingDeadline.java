@@ -1,6 +1,5 @@
 package org.gatun.engine.totem.srp.membership;
 
-import java.util.stream.IntStream;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.state.RingContext;
@@ -26,10 +25,11 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *  any      it fails to receive, or must defer a merge   EXPIRED  the same, through {@link #expire}
  *  any      a ring starts working                        STOPPED
  * </pre>
- * The node waits beyond the deadline while all members of the lost ring, or enough of them to be quorate by the {@link
- * QuorumRule}, still try to form a ring with it. No other partition can be quorate then, and giving up would fence
- * healthy nodes because of one slow link. If they need the vote of a quorum device, it waits for twice the time. A ring
- * that was installed in time may also finish waiting for the device.
+ * The node waits beyond the deadline while all members of the lost ring, or enough nodes to be quorate by the {@link
+ * QuorumRule}, still try to form a ring with it. A node from outside counts once it has been in a complete commit token. No
+ * other partition can be quorate then, and giving up would fence healthy nodes because of one slow link. If they need the
+ * vote of a quorum device, it waits for twice the time. A ring that was installed in time may also finish waiting for the
+ * device.
  *
  * <p>A member has <em>moved on</em> if it is in a ring that was installed without this node. This node is evicted if a
  * commit token shows that a member has been quorate since their last common ring. Without that proof, the members that
@@ -54,7 +54,9 @@ public final class FencingDeadline {
     private final RingContext ring;
     /** The members of the working ring that was lost. */
     private final NodeSet members = new NodeSet();
-    /** For each of {@link #members}, the time until which it counts as forming a ring with this node. */
+    /** Those members, in the same order, and then the other nodes of any complete commit token since. */
+    private final NodeSet partners = new NodeSet();
+    /** For each of {@link #partners}, the time until which it counts as forming a ring with this node. */
     private final long[] presentUntilNs = new long[NodeSet.MAX];
 
     /** For each of {@link #members}, the sequence number of the last ring that this node has committed to with it. */
@@ -87,6 +89,7 @@ public final class FencingDeadline {
         wasPaused = false;
         isEvicted = false;
         members.set(ring.members());
+        partners.set(members);
         movedOn.clear();
         for (int i = 0; i < members.size(); i++) {
             presentUntilNs[i] = nowNs;
@@ -98,6 +101,7 @@ public final class FencingDeadline {
 
     /** Called with a complete commit token, which names the ring that each node comes from. */
     void onCommitted(final CommitToken token, final long nowNs) {
+        partners.merge(token.members);
         onToken(nowNs);
         for (int i = 0; i < token.members.size(); i++) {
             final int index = members.indexOf(token.members.get(i));
@@ -156,7 +160,7 @@ public final class FencingDeadline {
      * outlasts a lost commit token and any outage that must be tolerated.
      */
     void setPresent(final int nodeId, final boolean present, final long nowNs) {
-        final int index = members.indexOf(nodeId);
+        final int index = partners.indexOf(nodeId);
         if (index >= 0) {
             presentUntilNs[index] = present ? nowNs + ring.detector.timeoutNs() : nowNs;
         }
@@ -212,13 +216,16 @@ public final class FencingDeadline {
             return false;
         }
         final QuorumRule.Outcome others = ring.quorumRule().apply(movedOn.toArray());
-        final int[] present = IntStream.range(0, members.size())
-                .filter(i -> members.get(i) == ring.myId || presentUntilNs[i] - nowNs > 0)
-                .map(members::get)
-                .filter(nodeId -> others == QuorumRule.Outcome.LOST || !movedOn.contains(nodeId))
-                .toArray();
-        final QuorumRule.Outcome outcome = ring.quorumRule().apply(present);
-        if (present.length == members.size() || outcome == QuorumRule.Outcome.UNCHANGED) {
+        final NodeSet present = new NodeSet();
+        for (int i = 0; i < partners.size(); i++) {
+            final int nodeId = partners.get(i);
+            if ((nodeId == ring.myId || presentUntilNs[i] - nowNs > 0)
+                    && (others == QuorumRule.Outcome.LOST || !movedOn.contains(nodeId))) {
+                present.add(nodeId);
+            }
+        }
+        final QuorumRule.Outcome outcome = ring.quorumRule().apply(present.toArray());
+        if (members.isSubsetOf(present) || outcome == QuorumRule.Outcome.UNCHANGED) {
             return true;
         }
         final long limitNs = deadlineNs + (outcome == QuorumRule.Outcome.DEVICE_DECIDES ? timeoutNs() : 0);
