@@ -254,6 +254,21 @@ final class FencingDeadlineTest {
         }
     }
 
+    /** Both sides install the same ring sequence number. The joins of the majority must not make node 1 wait for it. */
+    @Test
+    void shouldLearnOfAnEvictionFromARingWithTheSameNumber() {
+        try (ScriptedRing cluster = busyRing(5, 0, false)) {
+            final ScriptedNode node = cluster.node(1);
+            node.holdsSynchronisation = true;
+            cluster.loss = NODES_1_AND_2_CUT_OFF;
+            cluster.run(timeoutMs(cluster) + 500);
+            assertEquals(
+                    node.ring.ringId().sequence(), cluster.node(3).ring.ringId().sequence());
+            cluster.loss = hop -> hop.type() == TotemHeader.COMMIT_TOKEN;
+            cluster.runUntil("a ring of one", node.parameters.consensus(), all -> hasExpired(node));
+        }
+    }
+
     /** In a {@code two_node} cluster each node is quorate alone, so the survivor may be fencing this one. */
     @Test
     void shouldReportAnEvictionEvenIfItIsQuorateAlone() {

@@ -317,13 +317,6 @@ final class ConnectivityGraph {
                 && !reports(vertex, me, MEMBER);
     }
 
-    /** Returns the members of the ring that an advertising node has installed, whether or not they are heard. */
-    IntStream membersWith(final int nodeId) {
-        final LinkStateAdvertisement advertisement = advertisements[nodes.indexOf(nodeId)];
-        return IntStream.concat(
-                IntStream.of(nodeId), advertisement.nodeIds().filter(other -> advertisement.has(other, MEMBER)));
-    }
-
     /** Returns true if the ring that the node has installed has a majority of the votes. */
     boolean isInMajorityRing(final int nodeId) {
         return isMajority(ringOf[nodes.indexOf(nodeId)]);

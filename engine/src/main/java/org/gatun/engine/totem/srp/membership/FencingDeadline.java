@@ -6,6 +6,7 @@ import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.wire.CommitToken;
+import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
@@ -106,9 +107,7 @@ public final class FencingDeadline {
         for (int i = 0; i < token.members.size(); i++) {
             final int index = members.indexOf(token.members.get(i));
             if (index >= 0) {
-                if (token.oldSeq[i] > sharedSeq[index]) {
-                    onMovedOn(token.members.get(i), nowNs);
-                }
+                onOtherRing(token.members.get(i), token.oldSeq[i], nowNs);
                 if (token.quorateSeq[i] > sharedSeq[index]) {
                     onEvicted(nowNs);
                 }
@@ -117,9 +116,21 @@ public final class FencingDeadline {
         }
     }
 
-    /** Records that a node is in a ring that was installed without this one. */
-    void onMovedOn(final int nodeId, final long nowNs) {
+    /** Called with the recent advertisement of any node, which names the members of the ring that it has installed. */
+    void onAdvertisement(final LinkStateAdvertisement advertisement, final long nowNs) {
+        if (advertisement.origin() != ring.myId && !advertisement.has(ring.myId, LinkStateAdvertisement.MEMBER)) {
+            onOtherRing(advertisement.origin(), advertisement.ringSeq(), nowNs);
+            advertisement
+                    .nodeIds()
+                    .filter(nodeId -> advertisement.has(nodeId, LinkStateAdvertisement.MEMBER))
+                    .forEach(nodeId -> onOtherRing(nodeId, advertisement.ringSeq(), nowNs));
+        }
+    }
+
+    /** Records the ring that a node has installed. It has moved on if that is later than their last common ring. */
+    private void onOtherRing(final int nodeId, final long ringSeq, final long nowNs) {
         if (members.contains(nodeId)
+                && ringSeq > sharedSeq[members.indexOf(nodeId)]
                 && movedOn.add(nodeId)
                 && ring.quorumRule().apply(movedOn.toArray()) == QuorumRule.Outcome.UNCHANGED) {
             onEvicted(nowNs);

@@ -221,6 +221,7 @@ final class LinkStatePolicy {
             if (graph == null || !graph.isCurrent(ring.parameters(), candidates, recent)) {
                 graph = new ConnectivityGraph(ring.parameters(), candidates, recent);
             }
+            recent.forEach(advertisement -> deadline.onAdvertisement(advertisement, nowNs));
             evaluate(nowNs);
             reportMissingLinks(nowNs);
             tickWithin(
@@ -249,12 +250,8 @@ final class LinkStatePolicy {
         boolean evicted = false;
         for (int i = 0; i < candidates.size(); i++) {
             final int nodeId = candidates.get(i);
-            final boolean movedOn = graph.hasMovedOn(nodeId);
-            if (movedOn) {
-                evicted |= ring.members().contains(nodeId);
-                // The quorum that this node has reported may be that of an earlier ring than the installed one.
-                graph.membersWith(nodeId).forEach(member -> deadline.onMovedOn(member, nowNs));
-            }
+            final boolean movedOn = ring.members().contains(nodeId) && graph.hasMovedOn(nodeId);
+            evicted |= movedOn;
             final boolean unwanted = ring.members().contains(nodeId)
                     ? movedOn
                             && !graph.canMergeWith(nodeId)
