@@ -1,6 +1,7 @@
 package org.gatun.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -213,6 +214,22 @@ final class SafetyTest {
                         Fault.ofNode(FaultKind.PAUSE, 2, 0).during(0, 7000),
                         Fault.ofPaths(FaultKind.MTU_BLACK_HOLE, Fault.paths(2, (_, _) -> true), 740, 0)
                                 .during(3000, 20_000))));
+    }
+
+    /** The merge is cut, and the device decides only when node 1 has reported a ring too, token + consensus later. */
+    @Test
+    void shouldNotWaitForTheDeviceToReportAnEviction() {
+        final ClusterPlan plan = new ClusterPlan(1085, 2);
+        plan.device = true;
+        final List<Fault.Path> paths = Fault.paths(2, (_, _) -> true);
+        final SafetyHistory history = checkedHistory(play(
+                plan,
+                List.of(
+                        Fault.ofNode(FaultKind.PAUSE, 2, 0).during(0, 10_700),
+                        Fault.ofPaths(FaultKind.DELAY, paths, 150, 0).during(0, 28_000),
+                        Fault.ofPaths(FaultKind.CUT, paths, 0, 0).during(13_250, 15_600))));
+        // One consensus timeout after the commit token.
+        assertFalse(history.quorumAt(2, history.startMs() + 16_000).quorate(), history::toString);
     }
 
     /**

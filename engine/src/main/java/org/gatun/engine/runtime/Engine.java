@@ -267,6 +267,11 @@ public final class Engine implements EngineControl {
     }
 
     @Override
+    public boolean isEvicted() {
+        return ring.isEvicted();
+    }
+
+    @Override
     public boolean supportsSafeDelivery() {
         return safeDelivery;
     }

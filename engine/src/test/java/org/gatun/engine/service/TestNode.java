@@ -130,6 +130,11 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     }
 
     @Override
+    public boolean isEvicted() {
+        return false;
+    }
+
+    @Override
     public boolean supportsSafeDelivery() {
         return true;
     }

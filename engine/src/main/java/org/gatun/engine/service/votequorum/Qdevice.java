@@ -52,10 +52,16 @@ final class Qdevice {
         return !name.isEmpty();
     }
 
-    /** Called when synchronisation starts. An active device must then vote for the new ring within the sync timeout. */
+    /**
+     * Called when synchronisation starts. An active device must then vote for the new ring within the sync timeout. An
+     * evicted node does not wait for that: its last vote is void, and the others may be fencing it.
+     */
     void onSyncInit() {
         if (count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED) && count.us.is(VoteNode.FLAG_QDEVICE_ALIVE)) {
-            awaited = true;
+            awaited = !context.control().isEvicted();
+            if (!awaited) {
+                count.us.set(VoteNode.FLAG_QDEVICE_CAST_VOTE, false);
+            }
             timer.start(settings.syncTimeoutMs() * MS);
         }
     }

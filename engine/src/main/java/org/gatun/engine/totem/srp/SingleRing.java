@@ -343,6 +343,11 @@ public final class SingleRing implements TransportListener {
         tokenHandler.requestSend();
     }
 
+    /** Returns whether this node continues alone because a quorum has evicted it, and has not reported that yet. */
+    public boolean isEvicted() {
+        return membership.deadline.hasExpiredAfterEviction();
+    }
+
     /** Returns whether this node keeps the token until the next burst of its visit is due. */
     public boolean isPacing() {
         return ring.lastToken.state() == TokenState.PACING;

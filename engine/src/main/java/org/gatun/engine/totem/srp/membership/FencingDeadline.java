@@ -88,7 +88,6 @@ public final class FencingDeadline {
         }
         state = State.RUNNING;
         wasPaused = false;
-        isEvicted = false;
         members.set(ring.members());
         partners.set(members);
         movedOn.clear();
@@ -138,7 +137,7 @@ public final class FencingDeadline {
     }
 
     private void onEvicted(final long nowNs) {
-        if (ring.quorumRule() != QuorumRule.NONE) {
+        if (state != State.STOPPED && ring.quorumRule() != QuorumRule.NONE) {
             isEvicted = true;
             // The last token may be much older than it seemed, if it was queued during a pause.
             deadlineNs = nowNs + Math.min(deadlineNs - nowNs, ring.detector.consensusNs());
@@ -163,6 +162,7 @@ public final class FencingDeadline {
 
     void onSynchronised() {
         state = State.STOPPED;
+        isEvicted = false;
         ring.timers.cancel(RingTimers.FENCING);
     }
 
@@ -196,6 +196,11 @@ public final class FencingDeadline {
      */
     public boolean hasExpired() {
         return state == State.EXPIRED;
+    }
+
+    /** Returns true if the deadline {@linkplain #hasExpired has expired} on a node that a quorum has evicted. */
+    public boolean hasExpiredAfterEviction() {
+        return hasExpired() && isEvicted;
     }
 
     /** Handles the {@link RingTimers#FENCING} timer, and returns true if the node must form a ring of its own now. */
