@@ -150,6 +150,25 @@ final class SlowPathTest {
         }
     }
 
+    /** Node 3 restarts. Its links are not rated within C / 4, which is 1.1 s, and the recovery takes 2.4 s. */
+    @Test
+    void shouldNotAbortTheRecoveryWithARestartedMemberWhoseProbesAreLate() {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            // A lost token starts the probes.
+            cluster.node(1).ring.forceGather();
+            cluster.run(3000);
+            cluster.node(1).views.clear();
+            final int[] probes = {0};
+            cluster.queueingNs =
+                    (to, bytes) -> bytes[3] == TotemHeader.ORF_TOKEN && to.ring.state() == RingState.RECOVERY
+                            ? 400 * MS
+                            : to.id == 3 && isProbe(bytes) && probes[0]++ > 0 ? 2000 * MS : 0;
+            cluster.node(3).kill();
+            cluster.node(3).start();
+            assertNextViewIsOfAll(cluster);
+        }
+    }
+
     /** Commit tokens are lost until node 1 has fallen back to C corosync's rules, and from then on its joins are. */
     @Test
     void shouldNotExcludeAMemberThatHasStoppedProbingUnnoticed() {

@@ -245,8 +245,9 @@ final class LinkStatePolicy {
         excluded.clear();
         final boolean hasWaited = nowNs - gatherGrewNs >= detector.consensusNs();
         // A node that returns from a pause needs a few probes before the others admit it again. It waits for that
-        // only if it might be quorate alone.
-        final boolean hadTimeToMerge = nowNs - notEvictedNs >= detector.silenceNs();
+        // only if it might be quorate alone. A recovery shows that the merge is under way, even if the probes are slow.
+        final boolean hadTimeToMerge =
+                nowNs - notEvictedNs >= detector.silenceNs() && ring.state() != RingState.RECOVERY;
         boolean evicted = false;
         for (int i = 0; i < candidates.size(); i++) {
             final int nodeId = candidates.get(i);
