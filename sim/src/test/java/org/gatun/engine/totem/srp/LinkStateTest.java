@@ -606,6 +606,22 @@ final class LinkStateTest {
         }
     }
 
+    /** Node 1 is paused while the nodes probe. It resumes just before the timeout, but reaches only node 3 yet. */
+    @Test
+    void shouldPreferAHealthyNodeToOneThatHasJustResumed() {
+        try (ScriptedRing cluster = ring(3)) {
+            cluster.node(1).ring.forceGather();
+            cluster.run(3000);
+            cluster.nodes.forEach(node -> node.views.clear());
+            cluster.loss = cut("1-2 2-1");
+            cluster.node(1).pause();
+            cluster.run(timeoutMs(cluster) - 1000);
+            cluster.node(1).resume(false);
+            cluster.run(3000);
+            assertEquals(List.of(2, 3), cluster.node(2).views.getFirst().members());
+        }
+    }
+
     /** A node that is kept out although its links work may be the one that the ring needs for quorum. */
     @Test
     void shouldReadmitRepeatedlyEvictedNodeImmediately() {

@@ -18,7 +18,7 @@ import org.gatun.engine.totem.srp.wire.PeerStatus;
  *  from       event                                           to
  *  SILENT     a probe, after 4 lost ones or a timeout         PROBATION, with an empty window
  *  any        a probe, after 8 lost ones                      PROBATION, with an empty window
- *  SILENT     a probe that was only late                      as below
+ *  SILENT     a probe that was only late                      as below, but not CLEAN at once
  *  any other  a probe; fewer than 3 in the window             PROBATION
  *  any other  a probe; at least 1/4 lost, of fewer than 16    PROBATION
  *  any other  a probe; at least 1/4 lost, of 16 or more       LOSSY
@@ -175,6 +175,11 @@ public final class FailureDetector {
             peer.window = 1;
             peer.windowLength = 1;
         } else if (distance > 0) {
+            if (before == PeerStatus.SILENT && peer.status == PeerStatus.CLEAN) {
+                // A node that resumes from a pause must not tie with one that has run throughout.
+                peer.window = (1 << PROBATION_PROBES) - 1;
+                peer.windowLength = PROBATION_PROBES;
+            }
             peer.window = distance < WINDOW ? peer.window << distance | 1 : 1;
             peer.windowLength = (int) Math.min(WINDOW, (long) peer.windowLength + distance);
         } else {
