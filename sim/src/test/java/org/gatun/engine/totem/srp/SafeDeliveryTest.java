@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedNode;
@@ -107,8 +106,8 @@ final class SafeDeliveryTest {
             assertEquals(List.of("1:1"), cluster.node(2).events);
             assertTrue(
                     cluster.sent(0, TotemHeader.MCAST).stream()
-                            .allMatch(sent -> (sent.getInt(41) & McastMessage.SAFE) == 0),
-                    "no message is flagged as safe");
+                            .allMatch(sent -> sent.isSkip() || (sent.getInt(41) & ~16) == 0),
+                    "the guarantee field is 0, as from C nodes, except for the request for an acknowledgement");
         }
     }
 
