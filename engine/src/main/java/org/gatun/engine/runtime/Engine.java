@@ -110,7 +110,7 @@ public final class Engine implements EngineControl {
         final MembershipHistory history = new MembershipHistory();
         final RingEventLogger ringLog = new RingEventLogger(this::ringParameters, history, this::onRingInstalled);
 
-        final DeliveryQueue packets = new DeliveryQueue(arena);
+        final DeliveryQueue packets = new DeliveryQueue();
         final GroupLayer groups = new GroupLayer(arena, parameters.nodeId(), parameters.netMtu(), packets);
         ring = new SingleRing(
                 parameters,

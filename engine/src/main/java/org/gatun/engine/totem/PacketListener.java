@@ -1,14 +1,12 @@
 package org.gatun.engine.totem;
 
-import java.lang.foreign.MemorySegment;
-
 /**
  * Receives the packets and events of the ring, in ring order. Called on the ring thread, or through a queue on the
  * service thread.
  */
 public interface PacketListener {
-    /** Delivers the payload of one multicast, still packed. The bytes are valid only during the call. */
-    void onPacket(int nodeId, MemorySegment packet, long offset, int length, boolean foreignOrder);
+    /** Delivers a packet, which is valid only during the call unless the listener retains it. */
+    void onPacket(Packet packet);
 
     /**
      * Reports that a ring ends with messages of this node that no quorum may have received. They are delivered next, and

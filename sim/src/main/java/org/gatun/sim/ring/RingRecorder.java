@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TransportControl;
 import org.gatun.engine.totem.srp.state.RingListener;
@@ -171,20 +172,15 @@ public final class RingRecorder implements RingListener {
     }
 
     @Override
-    public void onPacket(
-            final int originator,
-            final MemorySegment packet,
-            final long offset,
-            final int length,
-            final boolean foreignOrder) {
-        final TotemFrame frame =
-                new TotemFrame(packet.asSlice(offset - TotemFrame.PAYLOAD, TotemFrame.PAYLOAD + length));
+    public void onPacket(final Packet packet) {
+        final TotemFrame frame = new TotemFrame(packet.segment()
+                .asSlice(packet.payloadOffset() - TotemFrame.PAYLOAD, TotemFrame.PAYLOAD + packet.payloadLength()));
         final int seq = frame.seq();
         deliveredIn = frame.messageRing();
         deliveredUpTo = seq;
         final int epoch = trace.epochOf(deliveredIn);
         trace.deliver(frame.origin(), epoch, frame.counter(), seq, frame.hash());
-        layer.onPacket(originator, packet, offset, length, foreignOrder);
+        layer.onPacket(packet);
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
@@ -265,13 +266,15 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     }
 
     @Override
-    public void onPacket(
-            final int nodeId, final MemorySegment s, final long offset, final int length, final boolean foreignOrder) {
-        if (length > Integer.BYTES) {
-            payloads.add(s.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
+    public void onPacket(final Packet packet) {
+        final MemorySegment payload = packet.segment().asSlice(packet.payloadOffset(), packet.payloadLength());
+        if (payload.byteSize() > Integer.BYTES) {
+            payloads.add(payload.toArray(ValueLayout.JAVA_BYTE));
         }
-        events.add(nodeId + ":" + s.get(ScriptedRing.INT, offset));
-        script.onDelivery.onDelivery(id, nodeId, s.get(ScriptedRing.INT, offset));
+        // A forged packet may be shorter than an int.
+        final int value = packet.segment().get(ScriptedRing.INT, packet.payloadOffset());
+        events.add(packet.nodeId() + ":" + value);
+        script.onDelivery.onDelivery(id, packet.nodeId(), value);
     }
 
     @Override

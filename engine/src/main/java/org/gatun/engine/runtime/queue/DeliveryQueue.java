@@ -1,37 +1,29 @@
 package org.gatun.engine.runtime.queue;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.function.Consumer;
 import org.gatun.engine.runtime.queue.QueueSlot.Kind;
+import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.RingId;
-import org.gatun.natives.memory.SegmentView;
 
 /**
  * Carries packets and configuration changes, in order, from the ring agent to the service agent.
  *
  * <p>Both run on one thread. An event that finds the queue full first has the oldest ones delivered, so none is lost,
  * and slow services slow the token. The services can therefore run inside a call of the ring, as they do in an early
- * delivery. They may leave the ring or use the transport, but must not make the ring deliver. Does not allocate per
- * packet.
+ * delivery. They may leave the ring or use the transport, but must not make the ring deliver. A packet is retained
+ * while it waits, so it is not copied and nothing is allocated for it.
  */
 public final class DeliveryQueue implements PacketListener {
     /** A configuration change, with its number in the order of delivery. */
     @SuppressWarnings("ArrayRecordComponent") // Only handed on, never compared.
     record Change(long number, boolean transitional, RingId ringId, int[] members, int[] left, int[] joined) {}
 
-    private final SpscQueue queue;
-    private final SegmentView source = new SegmentView();
+    private final SpscQueue queue = new SpscQueue();
     private PacketListener listener;
     private Consumer<Change> onConfiguration;
 
     private long configurations;
-
-    /** Creates the queue, with a payload buffer that the arena owns. */
-    public DeliveryQueue(final Arena arena) {
-        this.queue = new SpscQueue(arena);
-    }
 
     /**
      * Sets the recipient. Call once, before the first event.
@@ -44,16 +36,9 @@ public final class DeliveryQueue implements PacketListener {
     }
 
     @Override
-    public void onPacket(
-            final int nodeId,
-            final MemorySegment packet,
-            final long offset,
-            final int length,
-            final boolean foreignOrder) {
-        final QueueSlot event = claim(Kind.MESSAGE, length);
-        event.nodeId = nodeId;
-        event.foreignOrder = foreignOrder;
-        queue.payloads().putBytes(queue.payloadOffset(event), source.wrap(packet), offset, length);
+    public void onPacket(final Packet packet) {
+        packet.retain();
+        claim(Kind.MESSAGE).packet = packet;
         queue.publish();
     }
 
@@ -86,16 +71,14 @@ public final class DeliveryQueue implements PacketListener {
     }
 
     private void report(final Kind kind, final Change change) {
-        claim(kind, 0).change = change;
+        claim(kind).change = change;
         queue.publish();
     }
 
-    private QueueSlot claim(final Kind kind, final int length) {
+    private QueueSlot claim(final Kind kind) {
         QueueSlot event;
-        while ((event = queue.tryClaim(kind, length)) == null) {
-            if (poll(1) == 0) {
-                throw new IllegalArgumentException("a packet exceeds the delivery queue: length=" + length);
-            }
+        while ((event = queue.tryClaim(kind, 0)) == null) {
+            poll(1);
         }
         return event;
     }
@@ -111,13 +94,10 @@ public final class DeliveryQueue implements PacketListener {
         QueueSlot event;
         while (count < limit && (event = queue.peek()) != null) {
             switch (event.kind) {
-                case MESSAGE ->
-                    listener.onPacket(
-                            event.nodeId,
-                            queue.payloads().segment(),
-                            queue.payloadOffset(event),
-                            event.length,
-                            event.foreignOrder);
+                case MESSAGE -> {
+                    listener.onPacket(event.packet);
+                    event.packet.free();
+                }
                 case CONFIGURATION -> {
                     final Change change = event.change;
                     onConfiguration.accept(change);

@@ -2,6 +2,7 @@ package org.gatun.engine.runtime.queue;
 
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.Packet;
 
 /** A preallocated, reusable queue slot. The producer writes it, and the consumer reads it after publication. */
 final class QueueSlot {
@@ -20,8 +21,7 @@ final class QueueSlot {
     Kind kind;
     GroupName group;
     MessageKind messageKind;
-    int nodeId;
-    boolean foreignOrder;
+    Packet packet;
     long payload;
     int length;
     /** The number of the configuration in which a command was issued. */

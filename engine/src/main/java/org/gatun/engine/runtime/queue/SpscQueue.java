@@ -25,7 +25,7 @@ final class SpscQueue {
     private final RingBuffer<QueueSlot> ring =
             RingBuffer.createSingleProducer(QueueSlot::new, SLOTS, new YieldingWaitStrategy());
     private final Sequence consumed = new Sequence();
-    private final SegmentView payloads;
+    private final SegmentView payloads = new SegmentView();
     private long claimed = -1;
     /** The position just after the last claimed payload byte. */
     private long payloadEnd;
@@ -34,14 +34,20 @@ final class SpscQueue {
     /** The position before which the consumer has released all payload bytes. */
     private long payloadReleased;
 
+    /** Creates a queue whose events have no payload bytes. */
+    SpscQueue() {
+        ring.addGatingSequences(consumed);
+        consumed.set(ring.getCursor());
+    }
+
+    /** Creates a queue with a payload buffer that the arena owns. */
     SpscQueue(final Arena arena) {
+        this();
         // An arena touches all pages at once, and a mapping only those that are used.
-        this.payloads = new SegmentView(
+        payloads.wrap(
                 Platform.hasNativeAccess()
                         ? MemorySyscalls.mapAnonymous(arena, PAYLOAD_BYTES)
                         : arena.allocate(PAYLOAD_BYTES, Long.BYTES));
-        ring.addGatingSequences(consumed);
-        consumed.set(ring.getCursor());
     }
 
     SegmentView payloads() {

@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Objects;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingCommands;
@@ -206,8 +207,7 @@ public final class GroupLayer implements RingCommands, RingListener {
     }
 
     @Override
-    public void onPacket(
-            final int nodeId, final MemorySegment s, final long offset, final int length, final boolean bigEndian) {
-        packets.onPacket(nodeId, s, offset, length, bigEndian);
+    public void onPacket(final Packet packet) {
+        packets.onPacket(packet);
     }
 }

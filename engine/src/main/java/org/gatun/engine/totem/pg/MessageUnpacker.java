@@ -1,7 +1,7 @@
 package org.gatun.engine.totem.pg;
 
-import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupListener;
@@ -66,23 +66,23 @@ public final class MessageUnpacker implements PacketListener {
     }
 
     @Override
-    public void onPacket(
-            final int nodeId, final MemorySegment s, final long offset, final int length, final boolean foreignOrder) {
-        if (!PacketFormat.isValid(packet.wrap(s), offset, length, foreignOrder)) {
+    public void onPacket(final Packet next) {
+        packet.wrap(next.segment());
+        packetOffset = next.payloadOffset();
+        bigEndian = next.isBigEndian();
+        originator = next.nodeId();
+        if (!PacketFormat.isValid(packet, packetOffset, next.payloadLength(), bigEndian)) {
             counters.packetsDropped++;
             return;
         }
-        packetOffset = offset;
-        bigEndian = foreignOrder;
-        originator = nodeId;
-        final int fragmented = PacketFormat.fragmented(packet, offset);
-        final int continuation = PacketFormat.continuation(packet, offset);
-        final int count = PacketFormat.count(packet, offset, bigEndian);
-        if (fragmented == 0 && continuation == 0 && !assemblies.isInUse(nodeId, phase)) {
+        final int fragmented = PacketFormat.fragmented(packet, packetOffset);
+        final int continuation = PacketFormat.continuation(packet, packetOffset);
+        final int count = PacketFormat.count(packet, packetOffset, bigEndian);
+        if (fragmented == 0 && continuation == 0 && !assemblies.isInUse(originator, phase)) {
             deliverPieces(0, count);
             return;
         }
-        final MessageReassemblyBuffer assembly = assemblies.getOrCreate(nodeId, phase);
+        final MessageReassemblyBuffer assembly = assemblies.getOrCreate(originator, phase);
         if (assembly.throwsAway || continuation != assembly.lastFragment) {
             throwAway(assembly, fragmented, count);
         } else {

@@ -1,7 +1,6 @@
 package org.gatun.engine.runtime.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,19 +9,25 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingCommands;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.SendQueueLevel;
+import org.gatun.engine.totem.srp.buffer.FramePool;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class SpscQueueTest {
+    private static final int FRAME_LENGTH = McastMessage.LENGTH + Integer.BYTES;
+
     private final Arena arena = Arena.ofShared();
+    private final FramePool frames = new FramePool(arena);
     private int freeUnits;
 
     @AfterEach
@@ -32,7 +37,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldDeliverEventsInOrder() {
-        final DeliveryQueue queue = new DeliveryQueue(arena);
+        final DeliveryQueue queue = new DeliveryQueue();
         final Recorder recorder = new Recorder();
         queue.deliverTo(recorder, change -> {});
         queue.onConfigurationChange(true, new RingId(1, 5), new int[] {1}, new int[0], new int[0]);
@@ -47,7 +52,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldDeliverTheOldestEventsWhenQueueIsFull() {
-        final DeliveryQueue queue = new DeliveryQueue(arena);
+        final DeliveryQueue queue = new DeliveryQueue();
         final Recorder recorder = new Recorder();
         queue.deliverTo(recorder, change -> {});
         final int count = SpscQueue.SLOTS + 100;
@@ -201,38 +206,33 @@ final class SpscQueueTest {
     }
 
     @Test
-    void shouldPassEveryMessageWhenThePayloadBufferIsFull() {
-        final DeliveryQueue queue = new DeliveryQueue(arena);
-        final int count = 5000;
-        final AtomicReference<String> wrong = new AtomicReference<>();
-        final Counting counting = new Counting(wrong);
-        queue.deliverTo(counting, change -> {});
-        final MemorySegment bytes = arena.allocate(30_000);
-        for (int i = 0; i < count; i++) {
-            bytes.set(ValueLayout.JAVA_INT, 0, i);
-            queue.onPacket(1, bytes, 0, 4 + i * 7 % 29_000, false);
-        }
-        assertTrue(queue.poll(count) < SpscQueue.SLOTS);
-        assertEquals(count, counting.next);
-        assertNull(wrong.get());
+    void shouldKeepAFrameThatTheRingHasFreedUntilItIsDelivered() {
+        final DeliveryQueue queue = new DeliveryQueue();
+        final Recorder recorder = new Recorder();
+        queue.deliverTo(recorder, change -> {});
+        final int slots = frames.remaining(FRAME_LENGTH);
+        deliver(queue, 1);
+        deliver(queue, 2);
+        assertEquals(slots - 2, frames.remaining(FRAME_LENGTH));
+        queue.poll(10);
+        assertEquals(List.of("message 1", "message 2"), recorder.seen);
+        assertEquals(slots, frames.remaining(FRAME_LENGTH));
     }
 
+    /** Delivers a frame and frees it at once, as the ring does when it installs the next one. */
     private void deliver(final DeliveryQueue queue, final int number) {
-        final MemorySegment bytes = MemorySegment.ofArray(new int[] {number});
-        queue.onPacket(1, bytes, 0, 4, false);
+        final PooledFrame frame = frames.allocate(FRAME_LENGTH);
+        frame.putInt(McastMessage.LENGTH, number);
+        queue.onPacket(frame);
+        frame.free();
     }
 
     private static final class Recorder implements PacketListener {
         private final List<String> seen = new ArrayList<>();
 
         @Override
-        public void onPacket(
-                final int nodeId,
-                final MemorySegment message,
-                final long offset,
-                final int length,
-                final boolean foreignOrder) {
-            seen.add("message " + message.get(ValueLayout.JAVA_INT_UNALIGNED, offset));
+        public void onPacket(final Packet packet) {
+            seen.add("message " + packet.segment().get(ValueLayout.JAVA_INT_UNALIGNED, packet.payloadOffset()));
         }
 
         @Override
@@ -256,52 +256,6 @@ final class SpscQueueTest {
         @Override
         public void onTokenSent() {
             seen.add("token");
-        }
-    }
-
-    private static final class Counting implements PacketListener {
-        private final AtomicReference<String> wrong;
-        private int next;
-
-        private Counting(final AtomicReference<String> wrong) {
-            this.wrong = wrong;
-        }
-
-        @Override
-        public void onPacket(
-                final int nodeId,
-                final MemorySegment message,
-                final long offset,
-                final int length,
-                final boolean foreignOrder) {
-            final int number = message.get(ValueLayout.JAVA_INT_UNALIGNED, offset);
-            if (number != next || length != 4 + number * 7 % 29_000) {
-                wrong.set("expected " + next + ", number=" + number + ", length=" + length);
-            }
-            next++;
-        }
-
-        @Override
-        public void onConfigurationChange(
-                final boolean transitional,
-                final RingId ringId,
-                final int[] members,
-                final int[] left,
-                final int[] joined) {
-            wrong.set("unexpected configuration");
-        }
-
-        @Override
-        public void onSynchronisation(final boolean begins) {
-            wrong.set("unexpected synchronisation");
-        }
-
-        @Override
-        public void onUnacknowledgedMessages() {}
-
-        @Override
-        public void onTokenSent() {
-            wrong.set("unexpected token");
         }
     }
 

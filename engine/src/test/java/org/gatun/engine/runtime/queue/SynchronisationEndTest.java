@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TestPacket;
 import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.MessageUnpacker;
@@ -26,7 +27,7 @@ final class SynchronisationEndTest {
     private static final byte LAST_OF_SYNCHRONISATION = 0;
 
     private final Arena arena = Arena.ofShared();
-    private final DeliveryQueue deliveries = new DeliveryQueue(arena);
+    private final DeliveryQueue deliveries = new DeliveryQueue();
     private final List<String> seen = new ArrayList<>();
     private final Services services = new Services();
     private final MessageUnpacker unpacker = new MessageUnpacker(services, new GroupCounters());
@@ -59,7 +60,7 @@ final class SynchronisationEndTest {
         packet.writeBytes(
                 new byte[] {0, 0, 0, 0, (byte) fragmented, (byte) continuation, 1, 0, (byte) bytes.length, 0});
         packet.writeBytes(bytes);
-        deliveries.onPacket(SENDER, MemorySegment.ofArray(packet.toByteArray()), 0, packet.size(), false);
+        deliveries.onPacket(new TestPacket(SENDER, packet.toByteArray()));
     }
 
     private void poll() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
+import org.gatun.engine.totem.TestPacket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,16 +44,18 @@ final class GroupAllocationTest {
     void shouldAllocateNothingWhenItAssemblesFragments() {
         final RecordingPacketReceiver node = new RecordingPacketReceiver();
         node.recording = false;
-        final MemorySegment first = MemorySegment.ofArray(
+        final TestPacket first = new TestPacket(
+                RecordingPacketReceiver.SENDER,
                 RecordingPacketReceiver.packetOf(1, 0, RecordingPacketReceiver.message(1), new byte[1000]));
-        final MemorySegment last = MemorySegment.ofArray(
+        final TestPacket last = new TestPacket(
+                RecordingPacketReceiver.SENDER,
                 RecordingPacketReceiver.packetOf(0, 1, new byte[900], RecordingPacketReceiver.message(1)));
         long allocated = Long.MAX_VALUE;
         for (int attempt = 0; attempt < ATTEMPTS && allocated != 0; attempt++) {
             final long before = threads.getCurrentThreadAllocatedBytes();
             for (int i = 0; i < MESSAGES; i++) {
-                node.layer.onPacket(RecordingPacketReceiver.SENDER, first, 0, (int) first.byteSize(), false);
-                node.layer.onPacket(RecordingPacketReceiver.SENDER, last, 0, (int) last.byteSize(), false);
+                node.layer.onPacket(first);
+                node.layer.onPacket(last);
             }
             allocated = threads.getCurrentThreadAllocatedBytes() - before;
         }

@@ -305,7 +305,7 @@ final class MessagePackerTest {
 
     private static CommandQueue commands(final SingleNodeRing node) {
         final Arena arena = Arena.ofAuto();
-        final DeliveryQueue deliveries = new DeliveryQueue(arena);
+        final DeliveryQueue deliveries = new DeliveryQueue();
         final RingQueues queues = new RingQueues(arena, deliveries, node.layer);
         queues.deliverTo(deliveries, transitional -> {});
         return queues.commands();

@@ -13,6 +13,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TestPacket;
 import org.gatun.engine.totem.srp.wire.CapturedFrames;
 import org.gatun.natives.memory.SegmentView;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,7 @@ final class MessageReassemblyBufferTest {
             swap(packet, piece, piece + 2);
             piece += length;
         }
-        node.layer.onPacket(RecordingPacketReceiver.SENDER, s, 0, packet.length, true);
+        node.layer.onPacket(new TestPacket(RecordingPacketReceiver.SENDER, s, true));
         assertEquals(List.of(32, 32, 32), lengths());
         node.packet(packet);
         assertEquals(1, node.counters.packetsDropped);

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.FuzzInput;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TestPacket;
 import org.gatun.engine.totem.srp.wire.CapturedFrames;
 
 /**
@@ -83,7 +84,7 @@ final class PacketFuzzTest {
 
     private static int deliver(
             final RecordingPacketReceiver node, final int sender, final byte[] packet, final int opcode) {
-        node.layer.onPacket(sender, MemorySegment.ofArray(packet), 0, packet.length, (opcode & BIG) != 0);
+        node.layer.onPacket(new TestPacket(sender, MemorySegment.ofArray(packet), (opcode & BIG) != 0));
         return packet.length;
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TestPacket;
 import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.natives.memory.SegmentView;
 
@@ -28,7 +29,7 @@ final class RecordingPacketReceiver implements TotemGroupListener {
     }
 
     void packet(final int sender, final byte[] packet) {
-        layer.onPacket(sender, MemorySegment.ofArray(packet), 0, packet.length, false);
+        layer.onPacket(new TestPacket(sender, packet));
     }
 
     /** Builds a packet from pieces that already include their group headers. */

@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.model.TotemParametersBuilder;
+import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
 import org.gatun.engine.totem.srp.state.RingContext;
@@ -43,9 +44,9 @@ final class RecordingRingHost extends StubRingHost implements RingListener {
     }
 
     @Override
-    public void onPacket(
-            final int nodeId, final MemorySegment s, final long offset, final int length, final boolean foreignOrder) {
-        deliveries.add(nodeId + ":" + s.get(ValueLayout.JAVA_INT_UNALIGNED, offset));
+    public void onPacket(final Packet packet) {
+        deliveries.add(
+                packet.nodeId() + ":" + packet.segment().get(ValueLayout.JAVA_INT_UNALIGNED, packet.payloadOffset()));
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.DaemonJvmExtension;
 import org.gatun.engine.config.model.TotemParametersBuilder;
+import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
 import org.gatun.engine.totem.srp.state.RingCounters;
@@ -142,12 +143,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
     }
 
     @Override
-    public void onPacket(
-            final int nodeId,
-            final MemorySegment segment,
-            final long offset,
-            final int length,
-            final boolean foreignOrder) {
+    public void onPacket(final Packet packet) {
         delivered++;
     }
 

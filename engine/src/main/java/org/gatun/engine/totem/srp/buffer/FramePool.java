@@ -4,7 +4,9 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.srp.wire.Frame;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 
 /**
  * A native memory pool for queued frames, with two slot sizes. The pool grows in blocks up to a fixed limit and never
@@ -64,22 +66,40 @@ public final class FramePool {
         return copy;
     }
 
-    /** A frame that occupies a slot of the pool. It must not be pointed at other bytes. */
-    public static final class PooledFrame extends Frame {
+    /** A frame that occupies a slot of the pool. It must not be pointed at other bytes. A multicast is also a packet. */
+    public static final class PooledFrame extends Frame implements Packet {
         private final SlotClass owner;
         private PooledFrame nextFree;
-        private boolean inUse;
+        private int references;
 
         private PooledFrame(final SlotClass owner) {
             this.owner = owner;
         }
 
-        /** Returns the frame to the pool. */
+        @Override
+        public long payloadOffset() {
+            return offset() + McastMessage.LENGTH;
+        }
+
+        @Override
+        public int payloadLength() {
+            return length() - McastMessage.LENGTH;
+        }
+
+        @Override
+        public void retain() {
+            check(references > 0, "a free frame is not retained");
+            references++;
+        }
+
+        /** Gives up one reference. The last one returns the frame to the pool. */
+        @Override
         public void free() {
-            check(inUse, "a frame is freed once");
-            inUse = false;
-            owner.remaining++;
-            owner.push(this);
+            check(references > 0, "a frame is freed once");
+            if (--references == 0) {
+                owner.remaining++;
+                owner.push(this);
+            }
         }
     }
 
@@ -109,7 +129,7 @@ public final class FramePool {
             final PooledFrame frame = firstFree;
             firstFree = frame.nextFree;
             remaining--;
-            frame.inUse = true;
+            frame.references = 1;
             // The slot's old header must not decide the byte order.
             frame.wrap(frame.segment(), frame.offset(), 0).setLength(length);
             return frame;

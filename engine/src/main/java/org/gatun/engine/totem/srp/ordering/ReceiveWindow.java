@@ -279,7 +279,7 @@ public final class ReceiveWindow {
             if (!regular.inRange(seq)) {
                 return;
             }
-            final Frame frame = regular.get(seq);
+            final PooledFrame frame = regular.get(seq);
             if (frame == null) {
                 if (senders == null) {
                     return;
@@ -298,12 +298,7 @@ public final class ReceiveWindow {
                             && !McastMessage.isOwed(frame)) {
                 continue;
             }
-            ring.listener.onPacket(
-                    frame.nodeId(),
-                    frame.segment(),
-                    frame.offset() + McastMessage.LENGTH,
-                    frame.length() - McastMessage.LENGTH,
-                    frame.isBigEndian());
+            ring.listener.onPacket(frame);
         }
     }
 
