@@ -22,10 +22,12 @@ import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.srp.SingleRing;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.natives.memory.SegmentView;
 import org.gatun.sim.cluster.ScriptedRing.View;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
@@ -210,10 +212,14 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
 
     /** Queues a payload that is longer than an int. */
     public void sendBytes(final byte[] payload) {
+        queue(MemorySegment.ofArray(payload), false);
+    }
+
+    private void queue(final MemorySegment payload, final boolean safe) {
         ring.requestSend();
-        final long offset = ring.sender().claim();
-        MemorySegment.copy(payload, 0, ring.sender().claimedSegment(), ValueLayout.JAVA_BYTE, offset, payload.length);
-        ring.sender().commit(payload.length, false);
+        final PooledFrame frame = ring.sender().claim((int) payload.byteSize());
+        frame.append(new SegmentView(payload), 0, (int) payload.byteSize());
+        ring.sender().commit(frame, safe);
     }
 
     /** Queues each value as a safe message. */
@@ -223,13 +229,10 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
 
     private boolean send(final boolean safe, final int... values) {
         for (final int value : values) {
-            ring.requestSend();
-            final long offset = ring.sender().claim();
-            if (offset < 0) {
+            if (ring.sender().isFull()) {
                 return false;
             }
-            ring.sender().claimedSegment().set(ScriptedRing.INT, offset, value);
-            ring.sender().commit(Integer.BYTES, safe);
+            queue(MemorySegment.ofArray(new int[] {value}), safe);
         }
         return true;
     }

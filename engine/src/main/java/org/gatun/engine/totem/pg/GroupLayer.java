@@ -25,12 +25,12 @@ public final class GroupLayer implements RingCommands, RingListener {
     /** Maximum packing overhead per frame, in bytes, assumed when calculating queue capacity. */
     private static final int PACKING_OVERHEAD = 16;
 
-    private final Arena arena;
     private final int localNodeId;
     private final int netMtu;
     private final PacketListener packets;
     private final SegmentView[] groupHeaders = new SegmentView[GroupName.values().length];
-    private final SegmentView source = new SegmentView();
+    private final SegmentView headView = new SegmentView();
+    private final SegmentView bodyView = new SegmentView();
     private final FragmentResendBuffer interrupted = new FragmentResendBuffer();
     private SingleRing ring;
     private MessagePacker packer;
@@ -40,12 +40,11 @@ public final class GroupLayer implements RingCommands, RingListener {
     /**
      * Creates the layer.
      *
-     * @param arena the arena that owns the packing buffer
+     * @param arena the arena that owns the group headers
      * @param netMtu the ring's frame size, see {@code TotemParameters.netMtu}
      * @param packets receives the packets that the ring delivers
      */
     public GroupLayer(final Arena arena, final int localNodeId, final int netMtu, final PacketListener packets) {
-        this.arena = arena;
         this.localNodeId = localNodeId;
         this.netMtu = netMtu;
         this.packets = packets;
@@ -81,7 +80,7 @@ public final class GroupLayer implements RingCommands, RingListener {
     public void bind(final SingleRing singleRing) {
         ring = singleRing;
         ring.sender().setPacketHandlers(interrupted, new PacketFragmenter());
-        packer = new MessagePacker(arena, ring.sender(), netMtu - PacketFormat.HEADER_LENGTH);
+        packer = new MessagePacker(ring.sender(), netMtu - PacketFormat.HEADER_LENGTH);
         largest = (long) (ring.sender().available() - 1) * bytesPerUnit();
     }
 
@@ -141,10 +140,10 @@ public final class GroupLayer implements RingCommands, RingListener {
                     || packer.packetsFor(kind, headerLength, headLength, bodyLength) > available) {
                 return false;
             }
-            packer.begin(kind);
+            packer.begin(kind, total);
             packer.append(groupHeader, 0, headerLength, headLength + bodyLength == 0);
-            packer.append(source.wrap(head), headOffset, headLength, bodyLength == 0);
-            packer.append(source.wrap(body), bodyOffset, bodyLength, true);
+            packer.append(headView.wrap(head), headOffset, headLength, bodyLength == 0);
+            packer.append(bodyView.wrap(body), bodyOffset, bodyLength, true);
             packer.end();
             return true;
         } catch (final RuntimeException e) {

@@ -1,24 +1,32 @@
 package org.gatun.engine.totem.pg;
 
-import java.lang.foreign.Arena;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.srp.buffer.FramePool;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.natives.memory.SegmentView;
 
 /**
  * Packs messages into packets, batching small messages and fragmenting large ones. A partly filled packet waits for the
- * next token visit. Does not allocate. Not thread-safe.
+ * next token visit. The pieces are written to the frame that will be sent, which finally grows at its start by their
+ * length fields. Does not allocate. Not thread-safe.
  */
 final class MessagePacker {
     private static final int BYTES_OF_LENGTH = 2;
+    /** The frame capacity in bytes that has headroom for one length field. Every cpg message is longer. */
+    private static final int CAPACITY_PER_PIECE = BYTES_OF_LENGTH * FramePool.HEADROOM_DIVISOR;
 
     private final McastSender sender;
     private final int packetMax;
-    private final SegmentView data;
-    private final SegmentView frame = new SegmentView();
+    private final SegmentView view = new SegmentView();
     private final int[] lengths;
+    /** The pending packet, without its length fields, or {@code null}. */
+    private PooledFrame frame;
+
     private int count;
     private int used;
+    /** The bytes of the current message that have not been appended yet. */
+    private int remaining;
     /** Whether the pending packet contains part of a safe message. */
     private boolean safe;
 
@@ -35,11 +43,10 @@ final class MessagePacker {
      *
      * @param packetMax the maximum packet size in bytes, excluding its header
      */
-    MessagePacker(final Arena arena, final McastSender sender, final int packetMax) {
+    MessagePacker(final McastSender sender, final int packetMax) {
         this.sender = sender;
         this.packetMax = packetMax;
-        this.data = new SegmentView(arena.allocate(packetMax, 8));
-        this.lengths = new int[packetMax / BYTES_OF_LENGTH];
+        this.lengths = new int[packetMax / CAPACITY_PER_PIECE];
     }
 
     /** Returns the bytes taken by the length fields of the pending pieces. */
@@ -51,7 +58,7 @@ final class MessagePacker {
      * Returns exactly how many packets {@link #append} will emit for a message of three blocks, given the pending data.
      */
     int packetsFor(final MessageKind kind, final int first, final int second, final int third) {
-        final boolean flushesPending = kind == MessageKind.NEW_PACKET && count > 0;
+        final boolean flushesPending = needsNewPacket(kind);
         planned = flushesPending ? 1 : 0;
         plannedUsed = flushesPending ? 0 : used;
         plannedMax = packetMax - BYTES_OF_LENGTH * (flushesPending ? 1 : count + 1);
@@ -88,15 +95,20 @@ final class MessagePacker {
         return length + filled < max - BYTES_OF_LENGTH;
     }
 
+    private boolean needsNewPacket(final MessageKind kind) {
+        return kind == MessageKind.NEW_PACKET && count > 0 || count == lengths.length;
+    }
+
     /**
-     * Starts a message. For {@link MessageKind#NEW_PACKET}, first emits the pending packet, which ends with a complete
-     * message, so that this message starts a packet that is not a continuation.
+     * Starts a message of {@code length} bytes. For {@link MessageKind#NEW_PACKET}, first emits the pending packet, which
+     * ends with a complete message, so that this message starts a packet that is not a continuation.
      */
-    void begin(final MessageKind kind) {
-        openPieceLength = 0;
-        if (kind == MessageKind.NEW_PACKET && count > 0) {
-            emit(0, data, 0, 0);
+    void begin(final MessageKind kind, final int length) {
+        if (needsNewPacket(kind)) {
+            emit(0);
         }
+        remaining = length;
+        reserve();
         messageIsSafe = kind == MessageKind.SAFE;
         safe |= messageIsSafe;
     }
@@ -110,15 +122,12 @@ final class MessagePacker {
         int done = 0;
         while (done < length) {
             if (fitsUnfragmented(length, used, max)) {
-                final int rest = length - done;
-                data.putBytes(used, s, offset + done, rest);
-                used += rest;
-                openPieceLength += rest;
+                put(s, offset + done, length - done);
                 nextFragment = 1;
                 return;
             }
             final int piece = Math.min(length - done, max - used);
-            openPieceLength += piece;
+            put(s, offset + done, piece);
             int fragmented = 0;
             if (!(last && done + piece == length)) {
                 if (nextFragment == 0) {
@@ -129,10 +138,33 @@ final class MessagePacker {
             }
             lengths[count++] = openPieceLength;
             openPieceLength = 0;
-            emit(fragmented, s, offset + done, piece);
+            emit(fragmented);
+            reserve();
             done += piece;
             max = packetMax - BYTES_OF_LENGTH;
         }
+    }
+
+    /** Makes the pending frame hold one more piece, with as much of the rest of the message as fits a packet. */
+    private void reserve() {
+        if (remaining == 0) {
+            return;
+        }
+        final int capacity =
+                PacketFormat.HEADER_LENGTH + Math.clamp(used + remaining, CAPACITY_PER_PIECE * (count + 1), packetMax);
+        if (frame == null) {
+            frame = sender.claim(capacity);
+            frame.setLength(frame.length() + PacketFormat.HEADER_LENGTH);
+        } else {
+            frame = sender.enlarge(frame, capacity);
+        }
+    }
+
+    private void put(final SegmentView s, final long offset, final int length) {
+        frame.append(s, offset, length);
+        used += length;
+        openPieceLength += length;
+        remaining -= length;
     }
 
     /** Finishes the current message. Its unsent remainder stays in the pending packet. */
@@ -141,8 +173,6 @@ final class MessagePacker {
         if (openPieceLength > 0) {
             lengths[count++] = openPieceLength;
             openPieceLength = 0;
-            // Reserve a send queue frame now, so that flush() can always queue the pending packet.
-            sender.claim();
         } else {
             safe = false;
         }
@@ -154,28 +184,21 @@ final class MessagePacker {
      * visit.
      */
     void flush() {
-        if (count > 0 && sender.claim() >= 0) {
-            emit(0, data, 0, 0);
+        if (count > 0 && !sender.isFull()) {
+            emit(0);
         }
     }
 
-    /**
-     * Queues a packet of the pending data followed by {@code length} bytes copied directly from the caller's segment.
-     */
-    private void emit(final int fragmented, final SegmentView more, final long offset, final int length) {
-        final long payload = sender.claim();
-        if (payload < 0) {
-            throw new IllegalStateException(
-                    "send queue is full although its capacity was checked: available=" + sender.available());
+    /** Completes the pending packet and queues it. */
+    private void emit(final int fragmented) {
+        frame.prepend(BYTES_OF_LENGTH * count);
+        final long payload = frame.payloadOffset();
+        PacketFormat.writeHeader(view.wrap(frame.segment()), payload, fragmented, continuation, count);
+        for (int i = 0; i < count; i++) {
+            view.putShort(payload + PacketFormat.HEADER_LENGTH + (long) BYTES_OF_LENGTH * i, (short) lengths[i]);
         }
-        PacketFormat.writeHeader(frame.wrap(sender.claimedSegment()), payload, fragmented, continuation, count);
-        long o = payload + PacketFormat.HEADER_LENGTH;
-        for (int i = 0; i < count; i++, o += BYTES_OF_LENGTH) {
-            frame.putShort(o, (short) lengths[i]);
-        }
-        frame.putBytes(o, data, 0, used);
-        frame.putBytes(o + used, more, offset, length);
-        sender.commit((int) (o - payload) + used + length, safe);
+        sender.commit(frame, safe);
+        frame = null;
         safe = messageIsSafe;
         continuation = fragmented;
         count = 0;

@@ -23,6 +23,7 @@ import org.gatun.engine.totem.SendQueueLevel;
 import org.gatun.natives.memory.SegmentView;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class MessagePackerTest {
@@ -52,6 +53,22 @@ final class MessagePackerTest {
             assertEquals(0, node.packets.size());
             node.run(300);
             assertEquals(List.of("f0 c0 [37, 37, 37]"), describe(node.packets));
+        }
+    }
+
+    /** The frame outgrows a small slot by its length fields, or by its pieces, and then reaches its limit of pieces. */
+    @ParameterizedTest
+    @CsvSource({"1410, 0", "1410, 50", "65446, 0", "65446, 50", "65446, 300"})
+    void shouldDeliverMoreShortMessagesThanAPacketHolds(final int netMtu, final int length) {
+        try (SingleNodeRing node = new SingleNodeRing(netMtu).started()) {
+            final List<byte[]> sent = new ArrayList<>();
+            for (int i = 0; i < 2500; i++) {
+                final MemorySegment message = segment(length, i);
+                assertTrue(node.send(message, length / 2, length - length / 2));
+                sent.add(SingleNodeRing.bytes(message, 0, length));
+            }
+            node.run(300);
+            assertSame(sent, node.messages);
         }
     }
 

@@ -11,6 +11,7 @@ import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
@@ -22,7 +23,6 @@ import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
-import org.gatun.natives.memory.SegmentView;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -35,7 +35,6 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
     private static final int MESSAGES_PER_VISIT = 5;
 
     private final Frame view = new Frame();
-    private final SegmentView claimed = new SegmentView();
     private final MemorySegment toOther = Arena.ofAuto().allocate(CommitToken.LENGTH_MAX);
     private final MemorySegment frame = Arena.ofAuto().allocate(2000);
     private int toOtherLength;
@@ -113,9 +112,9 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
 
     private void sendAndReceive(final OrfToken token) {
         for (int i = 0; i < MESSAGES_PER_VISIT; i++) {
-            final long payload = ring.sender().claim();
-            claimed.wrap(ring.sender().claimedSegment()).putInt(payload, i);
-            ring.sender().commit(1000, false);
+            final PooledFrame own = ring.sender().claim(1000);
+            own.setLength(McastMessage.LENGTH + 1000);
+            ring.sender().commit(own, false);
             token.seq++;
             McastMessage.write(view.wrap(frame, 0, McastMessage.LENGTH), TotemHeader.NOT_ENCAPSULATED, OTHER, 0);
             McastMessage.stamp(view, token.seq, 0, token.ringRep, token.ringSeq);

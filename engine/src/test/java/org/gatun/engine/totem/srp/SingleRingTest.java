@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,6 +15,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.StubRingHost;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingEventListener;
@@ -23,6 +23,7 @@ import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.PeerStatus;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
@@ -75,9 +76,10 @@ final class SingleRingTest {
 
     private void send(final int value) {
         ring.requestSend();
-        final long offset = ring.sender().claim();
-        ring.sender().claimedSegment().set(ValueLayout.JAVA_INT_UNALIGNED, offset, value);
-        ring.sender().commit(Integer.BYTES, false);
+        final PooledFrame frame = ring.sender().claim(Integer.BYTES);
+        frame.putInt(McastMessage.LENGTH, value);
+        frame.setLength(McastMessage.LENGTH + Integer.BYTES);
+        ring.sender().commit(frame, false);
     }
 
     @Test

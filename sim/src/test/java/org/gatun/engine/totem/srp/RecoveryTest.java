@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -344,10 +345,10 @@ final class RecoveryTest {
             int sent = 0;
             while (sender.events.size() < 1500) {
                 for (; sent < 1500 && sender.ring.sender().available() > 1; sent++) {
-                    sender.ring.requestSend();
-                    final long offset = sender.ring.sender().claim();
-                    sender.ring.sender().claimedSegment().set(ValueLayout.JAVA_INT_UNALIGNED, offset, sent);
-                    sender.ring.sender().commit(3000, false);
+                    sender.sendBytes(ByteBuffer.allocate(3000)
+                            .order(ByteOrder.LITTLE_ENDIAN)
+                            .putInt(sent)
+                            .array());
                 }
                 cluster.run(1);
             }

@@ -311,7 +311,7 @@ final class TokenTest {
             assertEquals(2974, capacity);
             assertEquals(capacity - 2, node.ring.sender().available());
             assertTrue(node.send(new int[capacity - 1]));
-            assertEquals(-1, node.ring.sender().claim());
+            assertTrue(node.ring.sender().isFull());
             assertEquals(0, node.ring.sender().available());
             cluster.run(100);
             assertEquals(capacity - 2, node.ring.sender().available());

@@ -7,6 +7,7 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.McastMessage;
+import org.gatun.natives.memory.SegmentView;
 
 /**
  * A native memory pool for queued frames, with two slot sizes. The pool grows in blocks up to a fixed limit and never
@@ -16,6 +17,10 @@ public final class FramePool {
     /** Maximum frame size of any transport, in bytes. */
     public static final int FRAME_MAX = 65_536;
 
+    /** A frame can grow at its start by its allocated length divided by this; see {@link PooledFrame#prepend}. */
+    public static final int HEADROOM_DIVISOR = 32;
+
+    private static final int ALIGNMENT = 64;
     private static final int SMALL_SLOT = 1536;
     private static final int LARGE_SLOT = FRAME_MAX + 64;
     private static final int SMALL_LIMIT = 1 << 16;
@@ -42,7 +47,11 @@ public final class FramePool {
 
     /** Like {@link #allocate}, but may use the reserved slots. Intended for the next message to be delivered. */
     public PooledFrame allocateUrgent(final int length) {
-        return length > LARGE_SLOT ? null : (length <= SMALL_SLOT ? small : large).allocate(length);
+        return length > LARGE_SLOT ? null : slotClass(length).allocate(length);
+    }
+
+    private SlotClass slotClass(final int length) {
+        return length <= SMALL_SLOT ? small : large;
     }
 
     /** Returns how many more frames of {@code length} bytes {@link #allocate} can provide. */
@@ -51,17 +60,18 @@ public final class FramePool {
     }
 
     /**
-     * Moves a frame from a large slot to a small one if it fits.
+     * Moves a frame to the slot size that {@link #allocate} chooses for {@code capacity} bytes, unless it has that size
+     * or no such slot is free. Its length stays the same, and must not exceed the capacity.
      *
      * @return the frame to use from now on
      */
-    public PooledFrame compact(final PooledFrame frame) {
-        final int length = frame.length();
-        final PooledFrame copy = frame.owner == large && length <= SMALL_SLOT ? small.allocate(length) : null;
+    public PooledFrame resize(final PooledFrame frame, final int capacity) {
+        final PooledFrame copy = frame.owner == slotClass(capacity) ? null : allocateUrgent(capacity);
         if (copy == null) {
             return frame;
         }
-        frame.copyTo(copy, 0, length);
+        copy.setLength(frame.length());
+        frame.copyTo(copy, 0, frame.length());
         frame.free();
         return copy;
     }
@@ -69,11 +79,30 @@ public final class FramePool {
     /** A frame that occupies a slot of the pool. It must not be pointed at other bytes. A multicast is also a packet. */
     public static final class PooledFrame extends Frame implements Packet {
         private final SlotClass owner;
+        /** The offset of the slot in its block, after the headroom. */
+        private final long slotOffset;
+
         private PooledFrame nextFree;
         private int references;
 
-        private PooledFrame(final SlotClass owner) {
+        private PooledFrame(final SlotClass owner, final MemorySegment block, final long slotOffset) {
+            super(block);
             this.owner = owner;
+            this.slotOffset = slotOffset;
+        }
+
+        /** Adds uninitialised bytes before the frame. It is little-endian afterwards. */
+        public void prepend(final int count) {
+            check(offset() - count >= slotOffset - owner.headroom, "a frame stays within its slot");
+            final int length = length() + count;
+            wrap(segment(), offset() - count, 0).setLength(length);
+        }
+
+        /** Copies bytes to the end of the frame. */
+        public void append(final SegmentView from, final long fromOffset, final int count) {
+            check(offset() + length() + count <= slotOffset + owner.slotSize, "a frame stays within its slot");
+            putBytes(length(), from, fromOffset, count);
+            setLength(length() + count);
         }
 
         @Override
@@ -106,6 +135,7 @@ public final class FramePool {
     private static final class SlotClass {
         private final Arena arena;
         private final int slotSize;
+        private final int headroom;
         private final int blockSlots;
         /** The slots that are free, or that further blocks may add. */
         private int remaining;
@@ -115,6 +145,7 @@ public final class FramePool {
         SlotClass(final Arena arena, final int slotSize, final int limit, final int blockSlots) {
             this.arena = arena;
             this.slotSize = slotSize;
+            this.headroom = Math.ceilDiv(slotSize / HEADROOM_DIVISOR, ALIGNMENT) * ALIGNMENT;
             this.remaining = limit;
             this.blockSlots = blockSlots;
         }
@@ -131,7 +162,7 @@ public final class FramePool {
             remaining--;
             frame.references = 1;
             // The slot's old header must not decide the byte order.
-            frame.wrap(frame.segment(), frame.offset(), 0).setLength(length);
+            frame.wrap(frame.segment(), frame.slotOffset, 0).setLength(length);
             return frame;
         }
 
@@ -141,11 +172,10 @@ public final class FramePool {
         }
 
         private void grow() {
-            final MemorySegment block = arena.allocate((long) blockSlots * slotSize, 64);
+            final long stride = (long) headroom + slotSize;
+            final MemorySegment block = arena.allocate(blockSlots * stride, ALIGNMENT);
             for (int slot = blockSlots - 1; slot >= 0; slot--) {
-                final PooledFrame frame = new PooledFrame(this);
-                frame.wrap(block, (long) slot * slotSize, 0);
-                push(frame);
+                push(new PooledFrame(this, block, slot * stride + headroom));
             }
         }
     }

@@ -2,7 +2,6 @@ package org.gatun.engine.totem.srp.ordering;
 
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.gatun.engine.config.model.TotemParameters;
@@ -64,7 +63,6 @@ public final class McastSender {
     /** Whether the token may have been held since the last visit. */
     private boolean followsHold;
 
-    private PooledFrame claimed;
     /**
      * True if the members' retransmissions together would overflow the recovery window, so that this node yields to
      * other senders.
@@ -120,40 +118,34 @@ public final class McastSender {
         return Math.max(0, Math.min(inQueue, inStore));
     }
 
-    /**
-     * Claims the next free frame of the send queue.
-     *
-     * @return the offset of its payload in {@link #claimedSegment}, or -1 if the queue is full or no frame is free
-     */
-    public long claim() {
-        if (sendQueue().size() >= capacity - 1) {
-            return -1;
-        }
-        if (claimed == null) {
-            claimed = frames.allocate(ring.parameters().netMtu() + FRAME_OVERHEAD);
-        }
-        return claimed == null ? -1 : claimed.offset() + McastMessage.LENGTH;
-    }
-
-    public MemorySegment claimedSegment() {
-        return claimed.segment();
+    /** Returns whether the send queue has no room for another frame. That is one more than {@link #available}. */
+    public boolean isFull() {
+        return sendQueue().size() >= capacity - 1;
     }
 
     /**
-     * Queues the claimed frame. A safe one is delivered only once all members have received it.
+     * Returns a frame with an empty payload, for the caller to fill and {@link #commit}. One must be {@link #available}.
      *
-     * @throws IllegalStateException if no frame has been claimed
+     * @param payloadCapacity the bytes that may be appended, up to the ring's frame size
      */
-    public void commit(final int payloadLength, final boolean isSafe) {
-        if (claimed == null) {
-            throw new IllegalStateException("no frame was claimed");
-        }
-        check(sendQueue().size() < capacity, "the send queue is bounded");
+    public PooledFrame claim(final int payloadCapacity) {
+        final PooledFrame frame = frames.allocate(McastMessage.LENGTH + payloadCapacity);
+        check(frame != null, "a frame is claimed only if one is available");
+        frame.setLength(McastMessage.LENGTH);
+        return frame;
+    }
+
+    /** Returns a claimed frame, or a copy in its place, that can hold a longer payload. One must be {@link #available}. */
+    public PooledFrame enlarge(final PooledFrame frame, final int payloadCapacity) {
+        return frames.resize(frame, McastMessage.LENGTH + payloadCapacity);
+    }
+
+    /** Queues a claimed frame, and takes ownership. A safe one is delivered only once all members have received it. */
+    public void commit(final PooledFrame frame, final boolean isSafe) {
+        check(!isFull(), "the send queue is bounded");
         final int guarantee = isSafe ? McastMessage.SAFE : McastMessage.AGREED;
-        McastMessage.write(claimed, TotemHeader.NOT_ENCAPSULATED, ring.myId, guarantee);
-        claimed.setLength(McastMessage.LENGTH + payloadLength);
-        sendQueue().add(frames.compact(claimed));
-        claimed = null;
+        McastMessage.write(frame, TotemHeader.NOT_ENCAPSULATED, ring.myId, guarantee);
+        sendQueue().add(frame);
         ring.counters.mcastTx++;
     }
 

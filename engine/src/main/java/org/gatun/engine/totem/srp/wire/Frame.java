@@ -110,6 +110,10 @@ public class Frame {
         view.putLong(offset + field, bigEndian ? Long.reverseBytes(value) : value);
     }
 
+    protected final void putBytes(final int field, final SegmentView from, final long fromOffset, final int count) {
+        view.putBytes(offset + field, from, fromOffset, count);
+    }
+
     /** Writes the 12 bytes of a ring id: u32 rep, u64 seq. */
     public final void putRingId(final int field, final int rep, final long seq) {
         putInt(field, rep);

@@ -4,16 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.HashSet;
 import java.util.Set;
+import org.gatun.engine.totem.RingCorruptionError;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.natives.memory.SegmentView;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class FramePoolTest {
     @Test
@@ -63,12 +68,12 @@ final class FramePoolTest {
     }
 
     @Test
-    void shouldMoveToASmallSlotWhenCompacted() {
+    void shouldMoveToASmallSlotWhenResized() {
         final FramePool store = new FramePool(Arena.ofAuto());
         final PooledFrame large = store.allocate(60_000);
         large.segment().asSlice(large.offset(), 1536).fill((byte) 7);
         large.setLength(1536);
-        final PooledFrame small = store.compact(large);
+        final PooledFrame small = store.resize(large, 1536);
         assertNotEquals(large, small);
         assertEquals(1536, small.length());
         assertEquals(
@@ -77,6 +82,21 @@ final class FramePoolTest {
                         .asSlice(small.offset(), 1536)
                         .mismatch(Arena.ofAuto().allocate(1536).fill((byte) 7)));
         assertEquals(large, store.allocate(60_000), "the large slot is free again");
-        assertEquals(small, store.compact(small));
+        assertEquals(small, store.resize(small, 1536));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1536, FramePool.FRAME_MAX})
+    void shouldGrowAFrameAtBothEndsWithoutTouchingItsNeighbour(final int length) {
+        final FramePool store = new FramePool(Arena.ofAuto());
+        final PooledFrame neighbour = store.allocate(length);
+        final PooledFrame frame = store.allocate(length);
+        final long offset = frame.offset();
+        frame.prepend(length / FramePool.HEADROOM_DIVISOR);
+        assertTrue(frame.offset() >= neighbour.offset() + length);
+        assertThrows(RingCorruptionError.class, () -> frame.prepend(128));
+        assertThrows(RingCorruptionError.class, () -> frame.append(new SegmentView(frame.segment()), 0, 128));
+        frame.free();
+        assertEquals(offset, store.allocate(length).offset());
     }
 }
