@@ -2,13 +2,11 @@ package org.gatun.engine.runtime.queue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import org.gatun.engine.runtime.queue.QueueSlot.Kind;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.QuorumRule;
-import org.gatun.engine.totem.RingCommands;
+import org.gatun.engine.totem.SendQueue;
 import org.gatun.engine.totem.SendQueueLevel;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.engine.totem.pg.GroupLayer;
@@ -22,7 +20,7 @@ import org.gatun.natives.memory.SegmentView;
  * accepted before the services saw a new configuration therefore cannot be interleaved with synchronisation messages,
  * and a full send queue cannot block the synchronisation.
  *
- * <p>Messages that wait in a lane count against the free capacity of the ring's send queue. If that queue is full, a
+ * <p>An ordinary message that need not wait is packed at once, which saves a copy. Messages that wait in a lane count against the free capacity of the ring's send queue. If that queue is full, a
  * message stays at the head of its lane, so nothing is lost. Confined to the engine's thread.
  */
 public final class CommandQueue implements TotemGroupSender {
@@ -39,11 +37,7 @@ public final class CommandQueue implements TotemGroupSender {
     private final SpscQueue synchronisation;
     private final SegmentView headView = new SegmentView();
     private final SegmentView bodyView = new SegmentView();
-    private final int localNodeId;
-    private final int bytesPerUnit;
-    private final long maximumBytes;
-    private final int capacityUnits;
-    private final IntSupplier sendQueueFreeUnits;
+    private final SendQueue ring;
     private final Runnable onSynchronised;
     private SendQueueLevel level = SendQueueLevel.GOOD;
     private int reserved;
@@ -60,33 +54,19 @@ public final class CommandQueue implements TotemGroupSender {
     /**
      * Creates the queue.
      *
-     * @param bytesPerUnit the payload bytes per frame, as counted by the group layer
-     * @param maximumBytes the size from which a message can never fit
-     * @param capacityUnits the capacity of the ring's send queue
-     * @param sendQueueFreeUnits its current free capacity
+     * @param arena owns the buffers of the lanes
      * @param onSynchronised run when the services report that their synchronisation is complete
      */
-    public CommandQueue(
-            final Arena arena,
-            final int localNodeId,
-            final int bytesPerUnit,
-            final long maximumBytes,
-            final int capacityUnits,
-            final IntSupplier sendQueueFreeUnits,
-            final Runnable onSynchronised) {
+    public CommandQueue(final Arena arena, final SendQueue ring, final Runnable onSynchronised) {
         this.ordinary = new SpscQueue(arena);
         this.synchronisation = new SpscQueue(arena);
-        this.localNodeId = localNodeId;
-        this.bytesPerUnit = bytesPerUnit;
-        this.maximumBytes = maximumBytes;
-        this.capacityUnits = capacityUnits;
-        this.sendQueueFreeUnits = sendQueueFreeUnits;
+        this.ring = ring;
         this.onSynchronised = onSynchronised;
     }
 
     @Override
     public int localNodeId() {
-        return localNodeId;
+        return ring.localNodeId();
     }
 
     @Override
@@ -99,6 +79,11 @@ public final class CommandQueue implements TotemGroupSender {
             final MemorySegment body,
             final long bodyOffset,
             final int bodyLength) {
+        if (ordinary.isEmpty()
+                && !ring.isSynchronising()
+                && ring.multicast(kind, group, head, headOffset, headLength, body, bodyOffset, bodyLength)) {
+            return true;
+        }
         // Check here: if the group layer rejected it later, more than the caller would fail.
         GroupLayer.checkLength(group, headLength + bodyLength);
         final SpscQueue lane = lane();
@@ -118,7 +103,7 @@ public final class CommandQueue implements TotemGroupSender {
 
     @Override
     public int reserve(final int bodyBytes) {
-        if (bodyBytes + NAME_BYTES >= maximumBytes) {
+        if (bodyBytes + NAME_BYTES >= ring.maximumBytes()) {
             return -1;
         }
         final int units = units(bodyBytes);
@@ -136,7 +121,7 @@ public final class CommandQueue implements TotemGroupSender {
 
     @Override
     public SendQueueLevel queueLevel() {
-        level = level.at(Math.max(ordinary.percentUsed(), 100 - freeUnits() * 100 / capacityUnits));
+        level = level.at(Math.max(ordinary.percentUsed(), 100 - freeUnits() * 100 / ring.capacity()));
         return level;
     }
 
@@ -184,33 +169,28 @@ public final class CommandQueue implements TotemGroupSender {
      * @param configurationCount the number of the ring's latest configuration change; the end of an earlier
      *     synchronisation is ignored
      * @param limit the maximum number to take from each lane
-     * @param ringWaits whether the ring is waiting for a synchronisation to end
      * @return the number passed on
      */
-    public int poll(
-            final RingCommands target,
-            final long configurationCount,
-            final int limit,
-            final BooleanSupplier ringWaits) {
+    public int poll(final long configurationCount, final int limit) {
         if (forwardedRule != quorumRule) {
             forwardedRule = quorumRule;
-            target.updateQuorumRule(forwardedRule);
+            ring.updateQuorumRule(forwardedRule);
         }
-        int count = poll(synchronisation, target, configurationCount, limit);
-        if (!ringWaits.getAsBoolean()) {
-            count += poll(ordinary, target, configurationCount, limit);
+        int count = poll(synchronisation, configurationCount, limit);
+        if (!ring.isSynchronising()) {
+            count += poll(ordinary, configurationCount, limit);
         }
         return count;
     }
 
-    private int poll(final SpscQueue lane, final RingCommands target, final long configurationCount, final int limit) {
+    private int poll(final SpscQueue lane, final long configurationCount, final int limit) {
         int count = 0;
         QueueSlot event;
         while (count < limit && (event = lane.peek()) != null) {
             switch (event.kind) {
                 case MESSAGE -> {
                     final MemorySegment payloads = lane.payloads().segment();
-                    if (!target.multicast(
+                    if (!ring.multicast(
                             event.messageKind,
                             event.group,
                             payloads,
@@ -225,11 +205,11 @@ public final class CommandQueue implements TotemGroupSender {
                 }
                 case SYNCHRONISATION_COMPLETE -> {
                     if (event.configuration == configurationCount) {
-                        target.synchronisationComplete();
+                        ring.synchronisationComplete();
                     }
                 }
-                case TOKEN_CALLBACK -> target.requestTokenCallback();
-                case FORCE_GATHER -> target.forceGather();
+                case TOKEN_CALLBACK -> ring.requestTokenCallback();
+                case FORCE_GATHER -> ring.forceGather();
                 default -> throw new IllegalStateException("unexpected command: kind=" + event.kind);
             }
             lane.take(event);
@@ -239,8 +219,8 @@ public final class CommandQueue implements TotemGroupSender {
     }
 
     private int freeUnits() {
-        final int waiting = Math.ceilDiv(bytesWaiting, bytesPerUnit);
-        return Math.max(0, sendQueueFreeUnits.getAsInt() - waiting - reserved);
+        final int waiting = Math.ceilDiv(bytesWaiting, ring.bytesPerUnit());
+        return Math.max(0, ring.freeUnits() - waiting - reserved);
     }
 
     private SpscQueue lane() {
@@ -249,11 +229,11 @@ public final class CommandQueue implements TotemGroupSender {
 
     /** Returns the bytes of the send queue that a message will occupy. */
     private int packedBytes(final MessageKind kind, final int length) {
-        return length + (kind == MessageKind.NEW_PACKET ? bytesPerUnit : PACKING_BYTES);
+        return length + (kind == MessageKind.NEW_PACKET ? ring.bytesPerUnit() : PACKING_BYTES);
     }
 
     private int units(final int bodyBytes) {
-        return (bodyBytes + NAME_BYTES) / bytesPerUnit + 1;
+        return (bodyBytes + NAME_BYTES) / ring.bytesPerUnit() + 1;
     }
 
     /**

@@ -1,10 +1,9 @@
 package org.gatun.engine.runtime.queue;
 
 import java.lang.foreign.Arena;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.gatun.engine.totem.PacketListener;
-import org.gatun.engine.totem.pg.GroupLayer;
+import org.gatun.engine.totem.SendQueue;
 import org.gatun.engine.worker.Agent;
 
 /**
@@ -18,8 +17,6 @@ public final class RingQueues implements Agent {
 
     private final DeliveryQueue deliveries;
     private final CommandQueue commands;
-    private final GroupLayer groups;
-    private final BooleanSupplier isSynchronising;
     private PacketListener services;
 
     /** The value of {@link CommandQueue#published} for which another poll would be useless, or -1. */
@@ -29,21 +26,11 @@ public final class RingQueues implements Agent {
      * Creates the command queue and connects both queues.
      *
      * @param arena owns the buffers
-     * @param deliveries the listener of {@code groups}
-     * @param groups a group layer that is bound to its ring
+     * @param deliveries the listener of {@code ring}
      */
-    public RingQueues(final Arena arena, final DeliveryQueue deliveries, final GroupLayer groups) {
+    public RingQueues(final Arena arena, final DeliveryQueue deliveries, final SendQueue ring) {
         this.deliveries = deliveries;
-        this.groups = groups;
-        commands = new CommandQueue(
-                arena,
-                groups.localNodeId(),
-                groups.bytesPerUnit(),
-                groups.maximumBytes(),
-                groups.capacity(),
-                groups::freeUnits,
-                () -> services.onSynchronisation(false));
-        isSynchronising = groups::isSynchronising;
+        commands = new CommandQueue(arena, ring, () -> services.onSynchronisation(false));
     }
 
     /**
@@ -67,7 +54,7 @@ public final class RingQueues implements Agent {
     /** Passes a batch of commands to the ring, and returns their number. */
     public int pollCommands() {
         final long published = commands.published();
-        final int count = commands.poll(groups, deliveries.configurations(), BATCH, isSynchronising);
+        final int count = commands.poll(deliveries.configurations(), BATCH);
         // Messages blocked by a full send queue wait for the token, so do not poll for them again.
         lastPolled = count < BATCH ? published : -1;
         return count;

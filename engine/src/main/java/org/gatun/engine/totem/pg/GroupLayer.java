@@ -8,9 +8,9 @@ import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.QuorumRule;
-import org.gatun.engine.totem.RingCommands;
 import org.gatun.engine.totem.RingCorruptionError;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.SendQueue;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.natives.memory.SegmentView;
@@ -21,7 +21,7 @@ import org.gatun.natives.memory.SegmentView;
  *
  * <p>It is created before the ring, as the ring's listener, and then connected to it with {@link #bind}.
  */
-public final class GroupLayer implements RingCommands, RingListener {
+public final class GroupLayer implements SendQueue, RingListener {
     /** Maximum packing overhead per frame, in bytes, assumed when calculating queue capacity. */
     private static final int PACKING_OVERHEAD = 16;
 
@@ -84,27 +84,27 @@ public final class GroupLayer implements RingCommands, RingListener {
         largest = (long) (ring.sender().available() - 1) * bytesPerUnit();
     }
 
-    /** Returns the payload bytes per unit of the send queue. */
+    @Override
     public int bytesPerUnit() {
         return netMtu - PacketFormat.HEADER_LENGTH - PACKING_OVERHEAD;
     }
 
-    /** Returns the size, in bytes, at and above which a message can never fit into the send queue. */
+    @Override
     public long maximumBytes() {
         return largest;
     }
 
-    /** Returns the capacity of the send queue in units. */
+    @Override
     public int capacity() {
         return ring.sender().queueCapacity();
     }
 
-    /** Returns the number of free send queue units, less the one that C corosync always keeps reserved. */
+    @Override
     public int freeUnits() {
         return Math.max(0, ring.sender().available() - 1);
     }
 
-    /** Returns whether the ring has a new configuration and is waiting for {@link #synchronisationComplete}. */
+    @Override
     public boolean isSynchronising() {
         return synchronising;
     }
@@ -199,7 +199,11 @@ public final class GroupLayer implements RingCommands, RingListener {
             final int[] members,
             final int[] left,
             final int[] joined) {
-        if (!transitional) {
+        if (transitional) {
+            // The services may have answered a delivery since the visit began. The ring switches its queue next.
+            packer.flush();
+            synchronising = true;
+        } else {
             interrupted.onNewRing();
         }
         packets.onConfigurationChange(transitional, ringId, members, left, joined);

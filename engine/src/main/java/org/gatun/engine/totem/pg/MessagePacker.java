@@ -180,8 +180,8 @@ final class MessagePacker {
 
     /**
      * Queues the pending packet. The queue that was current when its messages were accepted always has capacity for it.
-     * An ordinary message therefore never ends up in the synchronisation queue, which becomes current only on a token
-     * visit.
+     * An ordinary message therefore never ends up in the synchronisation queue, which becomes current only after a call
+     * of this method.
      */
     void flush() {
         if (count > 0 && !sender.isFull()) {

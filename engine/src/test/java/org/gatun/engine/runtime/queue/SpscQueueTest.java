@@ -13,8 +13,6 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.PacketListener;
-import org.gatun.engine.totem.QuorumRule;
-import org.gatun.engine.totem.RingCommands;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.SendQueueLevel;
 import org.gatun.engine.totem.srp.buffer.FramePool;
@@ -28,7 +26,8 @@ final class SpscQueueTest {
 
     private final Arena arena = Arena.ofShared();
     private final FramePool frames = new FramePool(arena);
-    private int freeUnits;
+    private final RecordingSendQueue target = new RecordingSendQueue();
+    private final CommandQueue commands = new CommandQueue(arena, target, () -> {});
 
     @AfterEach
     void close() {
@@ -92,44 +91,54 @@ final class SpscQueueTest {
 
     @Test
     void shouldKeepAMessageAtTheHeadWhileTheSendQueueIsFull() {
-        final CommandQueue queue = new CommandQueue(arena, 1, 1386, 1 << 20, 100, () -> freeUnits, () -> {});
-        final Target target = new Target();
-        final MemorySegment bytes = arena.allocate(8);
-        assertTrue(queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0));
-        assertTrue(queue.multicast(MessageKind.NEW_PACKET, GroupName.SERVICES, bytes, 4, 3, bytes, 0, 0));
-        queue.requestTokenCallback();
         target.full = true;
-        assertEquals(0, queue.poll(target, 0, 10, () -> false));
+        final MemorySegment bytes = arena.allocate(8);
+        assertTrue(commands.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0));
+        assertTrue(commands.multicast(MessageKind.NEW_PACKET, GroupName.SERVICES, bytes, 4, 3, bytes, 0, 0));
+        commands.requestTokenCallback();
+        assertEquals(0, commands.poll(0, 10));
         target.full = false;
-        assertEquals(3, queue.poll(target, 0, 10, () -> false));
+        assertEquals(3, commands.poll(0, 10));
         assertEquals(List.of("message 8", "apart 3", "callback"), target.seen);
     }
 
     @Test
+    void shouldPassAMessageAtOnceUnlessAnEarlierOneWaits() {
+        final MemorySegment bytes = arena.allocate(8);
+        commands.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0);
+        target.full = true;
+        commands.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 2, bytes, 0, 0);
+        target.full = false;
+        commands.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 3, bytes, 0, 0);
+        assertEquals(List.of("message 1"), target.seen);
+        commands.poll(0, 10);
+        assertEquals(List.of("message 1", "message 2", "message 3"), target.seen);
+    }
+
+    @Test
     void shouldRejectOversizedMessage() {
-        final CommandQueue queue = new CommandQueue(arena, 1, 1386, 1 << 22, 100, () -> freeUnits, () -> {});
+        target.full = true;
         final MemorySegment bytes = arena.allocate(2 << 20);
         assertThrows(
                 IllegalArgumentException.class,
-                () -> queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 8, bytes, 0, 2_000_000));
-        final Target target = new Target();
-        assertEquals(0, queue.poll(target, 0, 10, () -> false));
+                () -> commands.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 8, bytes, 0, 2_000_000));
+        assertEquals(0, commands.poll(0, 10));
     }
 
     @Test
     void shouldAcceptCommandsWhenFullOfMessages() {
-        final CommandQueue queue = new CommandQueue(arena, 1, 1386, 1 << 20, 100, () -> freeUnits, () -> {});
+        target.full = true;
         final MemorySegment bytes = arena.allocate(8);
         int messages = 0;
-        while (queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0)) {
+        while (commands.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0)) {
             messages++;
         }
         for (int i = 0; i < SpscQueue.SLOTS; i++) {
-            queue.requestTokenCallback();
-            queue.forceGather();
+            commands.requestTokenCallback();
+            commands.forceGather();
         }
-        final Target target = new Target();
-        assertEquals(messages + 2, queue.poll(target, 0, SpscQueue.SLOTS, () -> false));
+        target.full = false;
+        assertEquals(messages + 2, commands.poll(0, SpscQueue.SLOTS));
         assertEquals(
                 List.of("gather", "callback"),
                 target.seen.stream().filter(seen -> !seen.startsWith("message")).toList());
@@ -137,60 +146,63 @@ final class SpscQueueTest {
 
     @Test
     void shouldKeepOlderMessagesOutOfASynchronisation() {
-        final CommandQueue queue = new CommandQueue(arena, 1, 1386, 1 << 20, 100, () -> freeUnits, () -> {});
-        final Target target = new Target();
+        target.synchronising = true;
         final MemorySegment bytes = arena.allocate(16);
-        queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0);
+        commands.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0);
         // The ring is in configuration 1 before the services learn of it.
-        assertEquals(0, queue.poll(target, 1, 10, () -> true));
-        queue.configurationReported(1);
-        queue.multicast(MessageKind.AGREED, GroupName.SYNC, bytes, 0, 2, bytes, 0, 0);
-        assertEquals(1, queue.poll(target, 1, 10, () -> true));
+        assertEquals(0, commands.poll(1, 10));
+        commands.configurationReported(1);
+        commands.multicast(MessageKind.AGREED, GroupName.SYNC, bytes, 0, 2, bytes, 0, 0);
+        assertEquals(1, commands.poll(1, 10));
         // The end of a synchronisation is ignored if a newer configuration has superseded it.
-        queue.synchronisationComplete();
-        queue.poll(target, 2, 10, () -> true);
-        queue.configurationReported(2);
-        queue.multicast(MessageKind.AGREED, GroupName.SYNC, bytes, 0, 3, bytes, 0, 0);
-        queue.synchronisationComplete();
-        queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 4, bytes, 0, 0);
-        queue.poll(target, 2, 10, () -> !target.seen.contains("complete"));
+        commands.synchronisationComplete();
+        commands.poll(2, 10);
+        commands.configurationReported(2);
+        commands.multicast(MessageKind.AGREED, GroupName.SYNC, bytes, 0, 3, bytes, 0, 0);
+        commands.synchronisationComplete();
+        commands.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 4, bytes, 0, 0);
+        commands.poll(2, 10);
         assertEquals(List.of("message 2", "message 3", "complete", "message 1", "message 4"), target.seen);
     }
 
     @Test
     void shouldReserveFromFreeCapacityOfSendQueue() {
-        final CommandQueue queue = new CommandQueue(arena, 1, 1386, 4_000_000, 4, () -> freeUnits, () -> {});
-        assertEquals(0, queue.reserve(10));
-        freeUnits = 2;
-        assertEquals(2, queue.reserve(1400));
-        assertEquals(0, queue.reserve(10));
-        queue.release(2);
-        assertEquals(1, queue.reserve(10));
-        queue.release(1);
+        target.capacity = 4;
+        target.full = true;
+        assertEquals(0, commands.reserve(10));
+        target.freeUnits = 2;
+        assertEquals(2, commands.reserve(1400));
+        assertEquals(0, commands.reserve(10));
+        commands.release(2);
+        assertEquals(1, commands.reserve(10));
+        commands.release(1);
         final MemorySegment bytes = arena.allocate(1400);
-        queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 1400, bytes, 0, 0);
-        assertEquals(0, queue.reserve(10), "queued payloads count against the capacity");
-        queue.poll(new Target(), 0, 10, () -> false);
-        assertEquals(1, queue.reserve(10));
-        assertEquals(-1, queue.reserve(4_000_000));
-        assertEquals(SendQueueLevel.CRITICAL, queue.queueLevel());
-        queue.release(1);
-        freeUnits = 4;
-        assertEquals(SendQueueLevel.LOW, queue.queueLevel());
+        commands.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 1400, bytes, 0, 0);
+        assertEquals(0, commands.reserve(10), "queued payloads count against the capacity");
+        target.full = false;
+        commands.poll(0, 10);
+        assertEquals(1, commands.reserve(10));
+        assertEquals(-1, commands.reserve(4_000_000));
+        assertEquals(SendQueueLevel.CRITICAL, commands.queueLevel());
+        commands.release(1);
+        target.freeUnits = 4;
+        assertEquals(SendQueueLevel.LOW, commands.queueLevel());
     }
 
     /** A rejected multicast has no response, so the level must stop the clients before a reservation fails. */
     @Test
     void shouldReportCriticalLevelBeforeRejectingShortMessages() {
-        final CommandQueue queue = new CommandQueue(arena, 1, 65_000, 4_000_000, 64, () -> freeUnits, () -> {});
-        freeUnits = 63;
+        target.bytesPerUnit = 65_000;
+        target.capacity = 64;
+        target.full = true;
+        target.freeUnits = 63;
         final MemorySegment bytes = arena.allocate(64);
         int queued = 0;
-        for (; queue.queueLevel() != SendQueueLevel.CRITICAL; queued++) {
-            assertTrue(queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 64, bytes, 0, 0));
+        for (; commands.queueLevel() != SendQueueLevel.CRITICAL; queued++) {
+            assertTrue(commands.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 64, bytes, 0, 0));
         }
         assertEquals(SpscQueue.SLOTS * 3 / 4, queued);
-        assertEquals(1, queue.reserve(64));
+        assertEquals(1, commands.reserve(64));
     }
 
     @Test
@@ -256,52 +268,6 @@ final class SpscQueueTest {
         @Override
         public void onTokenSent() {
             seen.add("token");
-        }
-    }
-
-    private static final class Target implements RingCommands {
-        private final List<String> seen = new ArrayList<>();
-        private boolean full;
-
-        @Override
-        public int localNodeId() {
-            return 1;
-        }
-
-        @Override
-        public boolean multicast(
-                final MessageKind kind,
-                final GroupName group,
-                final MemorySegment head,
-                final long headOffset,
-                final int headLength,
-                final MemorySegment body,
-                final long bodyOffset,
-                final int bodyLength) {
-            if (!full) {
-                seen.add((kind == MessageKind.NEW_PACKET ? "apart " : "message ") + (headLength + bodyLength));
-            }
-            return !full;
-        }
-
-        @Override
-        public void synchronisationComplete() {
-            seen.add("complete");
-        }
-
-        @Override
-        public void requestTokenCallback() {
-            seen.add("callback");
-        }
-
-        @Override
-        public void updateQuorumRule(final QuorumRule rule) {
-            seen.add("rule");
-        }
-
-        @Override
-        public void forceGather() {
-            seen.add("gather");
         }
     }
 }

@@ -32,7 +32,7 @@ final class SynchronisationEndTest {
     private final Services services = new Services();
     private final MessageUnpacker unpacker = new MessageUnpacker(services, new GroupCounters());
     private final CommandQueue multicasts =
-            new CommandQueue(arena, 1, 1386, 1 << 20, 100, () -> 0, () -> unpacker.onSynchronisation(false));
+            new CommandQueue(arena, new RecordingSendQueue(), () -> unpacker.onSynchronisation(false));
 
     @BeforeEach
     void beginSynchronisation() {

@@ -54,8 +54,8 @@ final class GroupAllocationTest {
         for (int attempt = 0; attempt < ATTEMPTS && allocated != 0; attempt++) {
             final long before = threads.getCurrentThreadAllocatedBytes();
             for (int i = 0; i < MESSAGES; i++) {
-                node.layer.onPacket(first);
-                node.layer.onPacket(last);
+                node.unpacker.onPacket(first);
+                node.unpacker.onPacket(last);
             }
             allocated = threads.getCurrentThreadAllocatedBytes() - before;
         }

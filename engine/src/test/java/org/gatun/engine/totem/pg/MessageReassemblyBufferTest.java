@@ -63,7 +63,7 @@ final class MessageReassemblyBufferTest {
             swap(packet, piece, piece + 2);
             piece += length;
         }
-        node.layer.onPacket(new TestPacket(RecordingPacketReceiver.SENDER, s, true));
+        node.unpacker.onPacket(new TestPacket(RecordingPacketReceiver.SENDER, s, true));
         assertEquals(List.of(32, 32, 32), lengths());
         node.packet(packet);
         assertEquals(1, node.counters.packetsDropped);
@@ -117,12 +117,12 @@ final class MessageReassemblyBufferTest {
     @Test
     void shouldReassembleEachPhaseSeparately() {
         final byte[] message = RecordingPacketReceiver.message(1);
-        node.layer.onSynchronisation(false);
+        node.unpacker.onSynchronisation(false);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.layer.onSynchronisation(true);
+        node.unpacker.onSynchronisation(true);
         node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(2)));
         assertEquals(1, node.messages.size());
-        node.layer.onSynchronisation(false);
+        node.unpacker.onSynchronisation(false);
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(List.of(1, 1), lengths());
     }
@@ -131,9 +131,9 @@ final class MessageReassemblyBufferTest {
     void shouldDiscardPartialMessageOfDepartedNode() {
         final byte[] message = RecordingPacketReceiver.message(1);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.layer.onConfigurationChange(
+        node.unpacker.onConfigurationChange(
                 true, new RingId(1, 8), new int[] {1}, new int[] {RecordingPacketReceiver.SENDER}, new int[0]);
-        node.layer.onConfigurationChange(false, new RingId(1, 8), new int[] {1}, new int[0], new int[0]);
+        node.unpacker.onConfigurationChange(false, new RingId(1, 8), new int[] {1}, new int[0], new int[0]);
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(0, node.messages.size());
         node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(2)));
@@ -145,7 +145,7 @@ final class MessageReassemblyBufferTest {
     void shouldReassembleDepartedNodesMessageInTransitionalConfiguration() {
         final byte[] message = RecordingPacketReceiver.message(1);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.layer.onConfigurationChange(
+        node.unpacker.onConfigurationChange(
                 true, new RingId(1, 8), new int[] {1}, new int[] {RecordingPacketReceiver.SENDER}, new int[0]);
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(1, node.messages.size());
@@ -155,7 +155,7 @@ final class MessageReassemblyBufferTest {
     void shouldKeepPartialMessageOfRemainingNode() {
         final byte[] message = RecordingPacketReceiver.message(1);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.layer.onConfigurationChange(
+        node.unpacker.onConfigurationChange(
                 false, new RingId(1, 8), new int[] {1, RecordingPacketReceiver.SENDER}, new int[0], new int[] {4});
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(1, node.messages.size());

@@ -61,9 +61,9 @@ final class PacketFuzzTest {
                             sender,
                             RecordingPacketReceiver.packetOf(input.u8(), input.u8(), new byte[input.u16() % 65_000]),
                             opcode);
-                case 5 -> node.layer.onSynchronisation((opcode & BIG) != 0);
+                case 5 -> node.unpacker.onSynchronisation((opcode & BIG) != 0);
                 case 6 ->
-                    node.layer.onConfigurationChange(
+                    node.unpacker.onConfigurationChange(
                             true, new RingId(1, 8), new int[] {1}, new int[] {sender}, new int[0]);
                 default -> {
                     for (int other = 0; other < SENDERS; other++) {
@@ -84,7 +84,7 @@ final class PacketFuzzTest {
 
     private static int deliver(
             final RecordingPacketReceiver node, final int sender, final byte[] packet, final int opcode) {
-        node.layer.onPacket(new TestPacket(sender, MemorySegment.ofArray(packet), (opcode & BIG) != 0));
+        node.unpacker.onPacket(new TestPacket(sender, MemorySegment.ofArray(packet), (opcode & BIG) != 0));
         return packet.length;
     }
 }

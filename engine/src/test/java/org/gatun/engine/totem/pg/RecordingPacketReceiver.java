@@ -1,6 +1,5 @@
 package org.gatun.engine.totem.pg;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +19,7 @@ final class RecordingPacketReceiver implements TotemGroupListener {
     final List<byte[]> messages = new ArrayList<>();
     final List<GroupName> groups = new ArrayList<>();
     final GroupCounters counters = new GroupCounters();
-    final GroupLayer layer =
-            new GroupLayer(Arena.ofAuto(), 1, SingleNodeRing.NET_MTU, new MessageUnpacker(this, counters));
+    final MessageUnpacker unpacker = new MessageUnpacker(this, counters);
     boolean recording = true;
 
     void packet(final byte[] packet) {
@@ -29,7 +27,7 @@ final class RecordingPacketReceiver implements TotemGroupListener {
     }
 
     void packet(final int sender, final byte[] packet) {
-        layer.onPacket(new TestPacket(sender, packet));
+        unpacker.onPacket(new TestPacket(sender, packet));
     }
 
     /** Builds a packet from pieces that already include their group headers. */
