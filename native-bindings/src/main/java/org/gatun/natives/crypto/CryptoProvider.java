@@ -48,6 +48,22 @@ public interface CryptoProvider {
         void seal(SegmentView bytes, long nonce, long offset, int length);
 
         /**
+         * Seals a range together with a tail from another buffer, as if that had first been copied behind the range. The
+         * tail is not modified, and may be on the heap.
+         */
+        default void seal(
+                final SegmentView bytes,
+                final long nonce,
+                final long offset,
+                final int length,
+                final SegmentView tail,
+                final long tailOffset,
+                final int tailLength) {
+            bytes.putBytes(offset + length, tail, tailOffset, tailLength);
+            seal(bytes, nonce, offset, length + tailLength);
+        }
+
+        /**
          * Verifies a ciphertext and decrypts it to an offset in {@code to}.
          *
          * @param nonce the offset of the nonce in {@code from}

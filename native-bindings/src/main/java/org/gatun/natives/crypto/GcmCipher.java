@@ -29,9 +29,28 @@ final class GcmCipher extends CipherContext implements CryptoProvider.Aead {
 
     @Override
     public void seal(final SegmentView bytes, final long nonce, final long offset, final int length) {
-        final long tag = bytes.address(offset + length, TAG_LENGTH);
+        seal(bytes, nonce, offset, length, bytes, 0, 0);
+    }
+
+    @Override
+    public void seal(
+            final SegmentView bytes,
+            final long nonce,
+            final long offset,
+            final int length,
+            final SegmentView tail,
+            final long tailOffset,
+            final int tailLength) {
+        if (!tail.isDirect(tailOffset, tailLength) && tailLength > 0) {
+            CryptoProvider.Aead.super.seal(bytes, nonce, offset, length, tail, tailOffset, tailLength);
+            return;
+        }
+        final long tag = bytes.address(offset + length + tailLength, TAG_LENGTH);
         begin(bytes, nonce);
         update(bytes, offset, length, bytes, offset);
+        if (tailLength > 0) {
+            update(tail, tailOffset, tailLength, bytes, offset + length);
+        }
         require("EVP_CipherFinal_ex", finish(tag));
         transferTag(EVP_CTRL_AEAD_GET_TAG, tag);
         Reference.reachabilityFence(bytes);

@@ -198,14 +198,16 @@ final class FrameSender {
         return !isBackPressured();
     }
 
-    /** Builds a frame from a range of {@link #source} in the send buffer, seals it there, and returns its length. */
+    /** Seals a frame with a range of {@link #source} into the send buffer, and returns its length. */
     private int sealFrame(final Format format, final int to, final long offset, final int part) {
-        final int start = used + sealer.headroom(format == Format.SESSION);
+        if (format == Format.SESSION) {
+            return sealer.sealForSession(to, frame, KnetFrame.PAYLOAD, source, offset, part, sealedBuffer, used);
+        }
+        // CBC takes whole blocks, and the header does not end on one.
+        final int start = used + sealer.headroom();
         sealedBuffer.putBytes(start, frame, KnetFrame.PAYLOAD);
         sealedBuffer.putBytes(start + KnetFrame.PAYLOAD, source, offset, part);
-        return format == Format.SESSION
-                ? sealer.sealForSession(to, frame, sealedBuffer, used, KnetFrame.PAYLOAD + part)
-                : sealer.seal(sealedBuffer, used, KnetFrame.PAYLOAD + part);
+        return sealer.seal(sealedBuffer, used, KnetFrame.PAYLOAD + part);
     }
 
     private void queueUnicast(final KnetPeer to, final long offset, final int part) {

@@ -32,9 +32,9 @@ public final class FrameSealer {
         return senderKeys;
     }
 
-    /** Returns the number of bytes that precede the frame in a datagram that is about to be sealed. */
-    public int headroom(final boolean inSession) {
-        return inSession ? SessionDatagram.HEADER_LENGTH : keys.inUse().blockLength();
+    /** Returns the number of bytes that precede the frame in a datagram for {@link #seal}. */
+    public int headroom() {
+        return keys.inUse().blockLength();
     }
 
     /**
@@ -53,23 +53,30 @@ public final class FrameSealer {
     }
 
     /**
-     * Seals a frame in place as {@link #seal} does, under this node's session key. There must be a
-     * {@link KeyRing#derivation}.
+     * Seals a frame under this node's session key. There must be a {@link KeyRing#derivation}.
      *
      * @param nodeId the only node that will accept the datagram, or {@link SessionDatagram#TO_ALL}
-     * @param frameHeader a copy of the frame's header
+     * @param head the first {@code headLength} bytes of the frame, which include its header
+     * @param body holds the rest of the frame, which is encrypted straight into the datagram
+     * @return the length of the datagram at {@code offset}
      */
     public int sealForSession(
             final int nodeId,
-            final byte[] frameHeader,
+            final byte[] head,
+            final int headLength,
+            final SegmentView body,
+            final long bodyOffset,
+            final int bodyLength,
             final SegmentView datagram,
-            final long offset,
-            final int length) {
+            final long offset) {
+        final int length = headLength + bodyLength;
         final SessionKey.Outbound key = senderKeys.current();
-        key.putHeader(header, nodeId, frameHeader, length);
+        key.putHeader(header, nodeId, head, length);
         datagram.putBytes(offset, header, header.length);
+        datagram.putBytes(offset + header.length, head, headLength);
         final long beginNs = counters.sealTime.begin();
-        key.cipher(keys.derivation()).seal(datagram, offset, offset + header.length, length);
+        key.cipher(keys.derivation())
+                .seal(datagram, offset, offset + header.length, headLength, body, bodyOffset, bodyLength);
         counters.sealTime.end(beginNs);
         counters.add(Counter.TX_CRYPT_PACKETS, 1);
         counters.add(Counter.TX_CRYPT_BYTE_OVERHEAD, SessionDatagram.OVERHEAD);

@@ -132,10 +132,11 @@ public final class ControlFrameSender {
         if (KnetFrame.type(frame) == KnetFrame.PONG && keys.derivation() != null) {
             frame[KnetFrame.OFFERED] = KnetFrame.HAS_SESSIONS;
         }
-        datagram.putBytes(sealer.headroom(inSession), frame, length);
-        return inSession
-                ? sealer.sealForSession(link.peer.nodeId, frame, datagram, 0, length)
-                : sealer.seal(datagram, 0, length);
+        if (inSession) {
+            return sealer.sealForSession(link.peer.nodeId, frame, length, datagram, 0, 0, datagram, 0);
+        }
+        datagram.putBytes(sealer.headroom(), frame, length);
+        return sealer.seal(datagram, 0, length);
     }
 
     /** Answers a ping that is not part of the heartbeat. The pong is not retried. */

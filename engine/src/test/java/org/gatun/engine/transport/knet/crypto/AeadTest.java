@@ -12,6 +12,7 @@ import java.lang.foreign.ValueLayout;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.DaemonJvmExtension;
@@ -91,6 +92,27 @@ class AeadTest {
             assertTrue(open(receiver, length + Aead.TAG_LENGTH));
             assertArrayEquals(
                     Arrays.copyOfRange(nonceAndFrame, FRAME, FRAME + length), NativeBytes.toArray(opened, 0, length));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Crypto.class)
+    void shouldSealATailLikeTheSameBytesInPlace(final Crypto library) throws GeneralSecurityException {
+        final byte[] plain = new byte[FRAME + 100];
+        new Random(1).nextBytes(plain);
+        sealed.putBytes(0, plain, plain.length);
+        create(library, true).seal(sealed, 0, FRAME, 100);
+        final byte[] expected = NativeBytes.toArray(sealed, 0, plain.length + Aead.TAG_LENGTH);
+        for (final SegmentView tail :
+                List.of(NativeBytes.copyOf(plain), new SegmentView(MemorySegment.ofArray(plain)))) {
+            for (int head = 0; head <= 100; head++) {
+                final SegmentView datagram = NativeBytes.allocate(expected.length);
+                datagram.putBytes(0, plain, FRAME + head);
+
+                create(library, true).seal(datagram, 0, FRAME, head, tail, FRAME + head, 100 - head);
+
+                assertArrayEquals(expected, NativeBytes.toArray(datagram, 0, expected.length));
+            }
         }
     }
 
