@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemParameters;
@@ -99,7 +100,7 @@ public final class Engine implements EngineControl {
         final Arena arena = options.arena();
         transport = environment.transport();
         clients = environment.clients();
-        final RingCounters ringCounters = new RingCounters(environment::nanoTime);
+        final RingCounters ringCounters = new RingCounters();
         final GroupCounters groupCounters = new GroupCounters();
         final BlockingTaskExecutor configurationReader = background("configuration");
         configurationReader.execute(() -> {
@@ -183,7 +184,11 @@ public final class Engine implements EngineControl {
         if (idle != gatun.idle()) {
             LOG.warn("Ignoring gatun.idle_strategy: it needs more CPUs than the {} available to the engine", cpus);
         }
-        loop = new AgentLoop(environment.waiter(), environment::nanoTime, idle, cycles, housekeeping, agents);
+        final LongConsumer onCycleEnd = lengthNs -> {
+            cycles.add(lengthNs);
+            ringCounters.onCycleEnd(lengthNs);
+        };
+        loop = new AgentLoop(environment.waiter(), environment::nanoTime, idle, onCycleEnd, housekeeping, agents);
     }
 
     private TotemParameters ringParameters() {

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 public final class ServiceTimers {
     private final List<Timer> timers = new ArrayList<>();
     private final LongSupplier clock;
-    /** The number of running timers. It is usually 0, so that a duty cycle need not look at any. */
-    private int runningCount;
+    /** The result of {@link #nextDeadlineNs}, so that a duty cycle need not look at any timer. */
+    private long earliestNs = Long.MAX_VALUE;
 
     private long cycleNs;
 
@@ -38,13 +38,15 @@ public final class ServiceTimers {
          */
         public void start(final long delayNs) {
             deadlineNs = clock.getAsLong() + delayNs;
-            runningCount += running ? 0 : 1;
             running = true;
+            findEarliest();
         }
 
         public void cancel() {
-            runningCount -= running ? 1 : 0;
-            running = false;
+            if (running) {
+                running = false;
+                findEarliest();
+            }
         }
 
         /** Cancels and unregisters the timer. It must not be used afterwards. */
@@ -79,7 +81,7 @@ public final class ServiceTimers {
         cycleNs = nowNs;
         int fired = 0;
         // An action may create or remove timers. A timer skipped as a result fires on the next call.
-        for (int i = 0; runningCount > 0 && i < timers.size(); i++) {
+        for (int i = 0; earliestNs != Long.MAX_VALUE && earliestNs - nowNs <= 0 && i < timers.size(); i++) {
             final Timer timer = timers.get(i);
             if (timer.isDue(nowNs)) {
                 timer.cancel();
@@ -92,15 +94,16 @@ public final class ServiceTimers {
 
     /** Returns the earliest deadline, or {@link Long#MAX_VALUE} if no timer is running. */
     public long nextDeadlineNs() {
-        long next = Long.MAX_VALUE;
-        boolean any = false;
-        for (int i = 0; runningCount > 0 && i < timers.size(); i++) {
+        return earliestNs;
+    }
+
+    private void findEarliest() {
+        earliestNs = Long.MAX_VALUE;
+        for (int i = 0; i < timers.size(); i++) {
             final Timer timer = timers.get(i);
-            if (timer.running && (!any || timer.deadlineNs - next < 0)) {
-                next = timer.deadlineNs;
-                any = true;
+            if (timer.running && (earliestNs == Long.MAX_VALUE || timer.deadlineNs - earliestNs < 0)) {
+                earliestNs = timer.deadlineNs;
             }
         }
-        return next;
     }
 }

@@ -9,28 +9,27 @@ final class CycleBudget {
     /** Bounds how long local clients can delay other nodes on each token visit. */
     private static final long BUDGET_NS = 1_000_000;
 
-    private long startNs;
-    private long beforeNs;
+    private long lastNs;
     private long spentNs;
+    private boolean isRunning;
 
     /** Starts a new duty cycle with a full budget. */
-    void reset(final long nowNs) {
-        startNs = nowNs;
-        beforeNs = 0;
+    void reset() {
         spentNs = 0;
+        pause();
     }
 
-    /** Resumes the measurement after other work within the same cycle. */
-    void resume(final long nowNs) {
-        if (nowNs != startNs) {
-            startNs = nowNs;
-            beforeNs = spentNs;
-        }
+    /** Stops the measurement until the next {@link #isSpent}, so that other work in between does not count. */
+    void pause() {
+        isRunning = false;
     }
 
-    /** Reads the clock and returns whether the budget is used up. */
+    /** Reads the clock and returns whether the budget is used up. Time counts from the first call. */
     boolean isSpent() {
-        spentNs = beforeNs + System.nanoTime() - startNs;
+        final long nowNs = System.nanoTime();
+        spentNs += isRunning ? nowNs - lastNs : 0;
+        lastNs = nowNs;
+        isRunning = true;
         return spentNs > BUDGET_NS;
     }
 }

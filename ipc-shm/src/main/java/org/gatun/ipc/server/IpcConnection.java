@@ -366,7 +366,7 @@ public abstract class IpcConnection implements ClientSession {
     /** Serves a batch of requests now if the duty cycle has time left, and schedules the rest for later cycles. */
     final void serveNow() {
         if (mayRead() && !inReady) {
-            if (server.budget.isSpent()) {
+            if (!server.mayServe()) {
                 markReady();
                 return;
             }

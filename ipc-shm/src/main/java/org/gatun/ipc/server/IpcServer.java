@@ -73,6 +73,8 @@ public final class IpcServer implements AutoCloseable {
     private InProcessEndpoint inProcess;
     private long nextSlowTickNs;
     private long resumeNs;
+    /** The connections that have asked to be served since the last {@link #doWork}. */
+    private int servedInCycle;
 
     /**
      * @param epollFd the owner's epoll descriptor, which must outlive the server
@@ -146,7 +148,6 @@ public final class IpcServer implements AutoCloseable {
     public void onReady(final long data, final int events, final long nowNs) {
         final PollTable.Handler handler = polls.find(data);
         if (handler != null) {
-            budget.resume(nowNs);
             handler.ready(events, nowNs);
         }
     }
@@ -156,8 +157,7 @@ public final class IpcServer implements AutoCloseable {
      *
      * @return the amount of work done, or 0 if idle
      */
-    public int pollRequests(final long nowNs) {
-        budget.resume(nowNs);
+    public int pollRequests() {
         return polled.poll() + (inProcess != null && inProcess.poll() ? 1 : 0);
     }
 
@@ -177,15 +177,21 @@ public final class IpcServer implements AutoCloseable {
      * @return the amount of work done, or 0 if idle
      */
     public int doWork(final long nowNs) {
-        budget.reset(nowNs);
+        budget.reset();
         int done = serveReady();
         done += flushOverflowQueues();
         done += wakePending();
         cycle++;
         done += finishClosing();
         done += doHousekeeping(nowNs);
-        budget.reset(nowNs);
+        budget.reset();
+        servedInCycle = 0;
         return done;
+    }
+
+    /** Returns whether a connection may be served now. The first of a duty cycle may, without a look at the clock. */
+    boolean mayServe() {
+        return mayDoMore(servedInCycle++);
     }
 
     /**
@@ -252,11 +258,9 @@ public final class IpcServer implements AutoCloseable {
      * the next {@link #doWork}.
      */
     public void wakeClients() {
-        // The first wake-up needs no budget, and thus no clock.
-        if (wakes.size() > 1) {
-            budget.resume(System.nanoTime());
-        }
+        budget.pause();
         wakePending();
+        budget.pause();
     }
 
     private int wakePending() {

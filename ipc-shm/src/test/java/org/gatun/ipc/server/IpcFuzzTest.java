@@ -211,7 +211,7 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
             for (int i = 0; i < count; i++) {
                 server.onReady(Epoll.data(events, i), Epoll.events(events, i), System.nanoTime());
             }
-            server.pollRequests(System.nanoTime());
+            server.pollRequests();
             server.doWork(System.nanoTime());
             // Every other step leaves the connection in the polled set.
             if (pumps % 2 == 0) {

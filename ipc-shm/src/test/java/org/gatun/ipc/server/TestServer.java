@@ -107,7 +107,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
                         }
                     }
                 }
-                server.pollRequests(System.nanoTime());
+                server.pollRequests();
                 server.doWork(System.nanoTime());
             }
         } catch (final Throwable t) {

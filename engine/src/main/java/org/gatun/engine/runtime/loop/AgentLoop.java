@@ -1,6 +1,7 @@
 package org.gatun.engine.runtime.loop;
 
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.gatun.engine.config.model.GatunSettings.Idle;
 import org.gatun.engine.worker.Agent;
@@ -8,7 +9,8 @@ import org.gatun.engine.worker.Agent;
 /**
  * The event loop of one thread. Each duty cycle polls the file descriptors, runs the agents, and then sleeps until the
  * next I/O event, deadline or {@link IoWaitStrategy#wake}. Descriptors come first, so that input that has already
- * arrived is processed before a timer expires.
+ * arrived is processed before a timer expires. All of a cycle's work gets the time at which its wait ended. The clock is
+ * read once more after that work, to compute the next wait.
  *
  * <p>The agents of the message path run in every cycle. The housekeeping agents follow them and share one deadline.
  * They run only when that is due, after a wake-up, or again after one of them has done work. Whatever else gives them
@@ -18,7 +20,7 @@ public final class AgentLoop {
     private final IoWaitStrategy waiter;
     private final LongSupplier clock;
     private final Idle idle;
-    private final DutyCycleTracker cycles;
+    private final LongConsumer onCycleEnd;
     private final Agent[] housekeeping;
     private final Agent[] agents;
     private volatile boolean running = true;
@@ -29,19 +31,19 @@ public final class AgentLoop {
      * Creates a loop.
      *
      * @param clock the monotonic time in nanoseconds
-     * @param cycles records the duration of each duty cycle, excluding sleep
+     * @param onCycleEnd receives the duration of each duty cycle in nanoseconds, excluding sleep
      */
     public AgentLoop(
             final IoWaitStrategy waiter,
             final LongSupplier clock,
             final Idle idle,
-            final DutyCycleTracker cycles,
+            final LongConsumer onCycleEnd,
             final List<Agent> housekeeping,
             final List<Agent> agents) {
         this.waiter = waiter;
         this.clock = clock;
         this.idle = idle;
-        this.cycles = cycles;
+        this.onCycleEnd = onCycleEnd;
         this.housekeeping = housekeeping.toArray(Agent[]::new);
         this.agents = agents.toArray(Agent[]::new);
         housekeepingNs = clock.getAsLong();
@@ -67,8 +69,7 @@ public final class AgentLoop {
      */
     public int runCycle(final long timeoutNs) {
         int work = waiter.poll(timeoutNs);
-        final long beginNs = waiter.waitEndNs();
-        final long nowNs = work == 0 ? beginNs : clock.getAsLong();
+        final long nowNs = waiter.waitEndNs();
         work += doWork(agents, nowNs);
         if (waiter.takeWakeUp() || housekeepingNs - nowNs <= 0) {
             final int done = doWork(housekeeping, nowNs);
@@ -76,7 +77,7 @@ public final class AgentLoop {
             work += done;
         }
         cycleEndNs = clock.getAsLong();
-        cycles.add(cycleEndNs - beginNs);
+        onCycleEnd.accept(cycleEndNs - nowNs);
         return work;
     }
 

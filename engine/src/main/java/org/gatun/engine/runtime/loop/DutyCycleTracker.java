@@ -14,7 +14,8 @@ public final class DutyCycleTracker {
     private long maxCycleTimeNs;
     private long slowCycles;
 
-    void add(final long lengthNs) {
+    /** Records the duration of a cycle in nanoseconds. */
+    public void add(final long lengthNs) {
         histogram.add(lengthNs);
         maxCycleTimeNs = Math.max(maxCycleTimeNs, lengthNs);
         if (lengthNs > SLOW_CYCLE_NS) {

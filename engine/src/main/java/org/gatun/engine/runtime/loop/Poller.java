@@ -4,7 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongToIntFunction;
+import java.util.function.IntSupplier;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.ipc.queue.EventFdSignal;
 import org.gatun.natives.abi.LinuxAbi;
@@ -63,7 +63,7 @@ public final class Poller implements IoWaitStrategy {
     private boolean usesPpollFallback;
     private Source network;
     private Source clients;
-    private LongToIntFunction pollQueues;
+    private IntSupplier pollQueues;
     private BooleanSupplier requestWakeUps;
     private long waitEndNs;
     /** The registered value of the network descriptor that was last ready, or 0. */
@@ -100,11 +100,10 @@ public final class Poller implements IoWaitStrategy {
     /**
      * Sets the handlers for the clients' descriptors, and for their queues in shared memory.
      *
-     * @param pollQueues serves the queues at the given time, and returns the amount of work done
+     * @param pollQueues serves the queues, and returns the amount of work done
      * @param requestWakeUps asks the clients to signal their next request; returns false if one is already pending
      */
-    public void setClients(
-            final Source source, final LongToIntFunction pollQueues, final BooleanSupplier requestWakeUps) {
+    public void setClients(final Source source, final IntSupplier pollQueues, final BooleanSupplier requestWakeUps) {
         clients = source;
         this.pollQueues = pollQueues;
         this.requestWakeUps = requestWakeUps;
@@ -129,7 +128,7 @@ public final class Poller implements IoWaitStrategy {
                 wakeup.drain();
             }
         }
-        final int requests = pollQueues.applyAsInt(nowNs);
+        final int requests = pollQueues.getAsInt();
         for (int i = 0; i < ready; i++) {
             final long data = Epoll.data(events, i);
             if (data >>> OWNER_SHIFT == NETWORK) {

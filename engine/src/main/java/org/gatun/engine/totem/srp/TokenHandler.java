@@ -284,7 +284,6 @@ final class TokenHandler implements OrfTokenSource {
         } else {
             endBurst(nowNs);
         }
-        ring.counters.tokenSent();
         if (installs) {
             // Install only after the token has been passed on, so that delivery to the application does not delay it.
             membership.install(nowNs);

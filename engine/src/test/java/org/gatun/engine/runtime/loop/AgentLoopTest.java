@@ -22,7 +22,7 @@ final class AgentLoopTest {
             new VirtualTimeWaiter(),
             () -> nowNs,
             GatunSettings.Idle.BLOCK,
-            tracker,
+            tracker::add,
             List.of(housekeeper),
             List.of(messagePath));
 
@@ -101,9 +101,9 @@ final class AgentLoopTest {
     void shouldExcludeSleepFromCycleTime() {
         final StoppingAgent agent = new StoppingAgent();
         try (Poller poller = new Poller()) {
-            poller.setClients((data, bits, timeNs) -> {}, timeNs -> 0, () -> true);
+            poller.setClients((data, bits, timeNs) -> {}, () -> 0, () -> true);
             agent.loop = new AgentLoop(
-                    poller, System::nanoTime, GatunSettings.Idle.BLOCK, tracker, List.of(), List.of(agent));
+                    poller, System::nanoTime, GatunSettings.Idle.BLOCK, tracker::add, List.of(), List.of(agent));
             agent.loop.run();
         }
         // A busy machine may make some cycles slow, but not all of them.
@@ -134,7 +134,7 @@ final class AgentLoopTest {
                 new VirtualTimeWaiter(),
                 () -> nowNs,
                 GatunSettings.Idle.BLOCK,
-                tracker,
+                tracker::add,
                 List.of(observer),
                 List.of(messagePath));
         observed.runCycle(0);

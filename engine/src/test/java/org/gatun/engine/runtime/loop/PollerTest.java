@@ -167,7 +167,7 @@ final class PollerTest {
         return fd;
     }
 
-    private int serveRequests(final long nowNs) {
+    private int serveRequests() {
         final int served = requests;
         requests = 0;
         return served;

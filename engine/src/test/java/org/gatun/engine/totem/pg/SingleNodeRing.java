@@ -69,7 +69,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
                 this,
                 this,
                 layer,
-                new RingCounters(() -> 0),
+                new RingCounters(),
                 new RingEventListener() {},
                 new RingOptions(arena, bound -> 0, _ -> 0, this, EXTENSIONS, null, () -> {}, () -> {}));
         layer.bind(ring);

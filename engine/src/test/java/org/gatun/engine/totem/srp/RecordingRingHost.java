@@ -28,7 +28,7 @@ final class RecordingRingHost extends StubRingHost implements RingListener {
                 this,
                 this,
                 this,
-                new RingCounters(() -> 0),
+                new RingCounters(),
                 new RingEventListener() {},
                 StubRingHost.options(Arena.ofAuto(), bound -> 0));
     }

@@ -51,7 +51,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
                 this,
                 this,
                 this,
-                new RingCounters(System::nanoTime),
+                new RingCounters(),
                 new RingEventListener() {},
                 StubRingHost.options(Arena.ofAuto(), bound -> 0));
         ring.start(nowNs);

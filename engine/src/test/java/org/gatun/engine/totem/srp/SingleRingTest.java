@@ -32,12 +32,12 @@ import org.junit.jupiter.api.Test;
 /** Tests one node's ring without a cluster. The scenarios with several nodes are in the module {@code sim}. */
 final class SingleRingTest {
     private static final long MS = 1_000_000;
-    /** The time from a token's arrival until the counters read their clock. */
+    /** The duration of each duty cycle that the counters are told. */
     private static final int TOKEN_WORKLOAD_MS = 3;
 
     private final RecordingRingHost host = new RecordingRingHost();
     private long nowNs = 5000 * MS;
-    private final RingCounters counters = new RingCounters(() -> nowNs + TOKEN_WORKLOAD_MS * MS);
+    private final RingCounters counters = new RingCounters();
     private SingleRing ring;
 
     private void start(final Arena arena) {
@@ -66,6 +66,7 @@ final class SingleRingTest {
             assertTrue(steps < 10_000, "livelock");
             nowNs = Math.max(nowNs, ring.nextDeadlineNs(nowNs));
             ring.doWork(nowNs);
+            counters.onCycleEnd(TOKEN_WORKLOAD_MS * MS);
         }
         nowNs = endNs;
     }

@@ -1,7 +1,5 @@
 package org.gatun.engine.totem.srp.state;
 
-import java.util.function.LongSupplier;
-
 /**
  * The counters behind {@code stats.srp.*}. Confined to the ring thread.
  */
@@ -46,26 +44,18 @@ public final class RingCounters {
     /** Histogram of token rotation times, including intervals that span a membership change. */
     public final LatencyHistogram tokenRotations = new LatencyHistogram();
 
-    private final LongSupplier clock;
     private final long[] rxNs = new long[TOKENS];
-    private final long[] txNs = new long[TOKENS];
+    private final long[] workloadNs = new long[TOKENS];
     private final int[] backlogs = new int[TOKENS];
     private int latest = -1;
     private int recorded;
-
-    /**
-     * Creates zeroed counters.
-     *
-     * @param clock the nanosecond clock that also drives the ring, read each time the token is forwarded
-     */
-    public RingCounters(final LongSupplier clock) {
-        this.clock = clock;
-    }
+    private boolean isVisitInCycle;
 
     public void tokenReceived(final long nowNs, final int backlog) {
         latest = latest + 1 == TOKENS ? 0 : latest + 1;
         rxNs[latest] = nowNs;
-        txNs[latest] = nowNs;
+        workloadNs[latest] = 0;
+        isVisitInCycle = true;
         backlogs[latest] = backlog;
         if (lastTokenRxNs != 0) {
             tokenRotations.add(nowNs - lastTokenRxNs);
@@ -74,8 +64,12 @@ public final class RingCounters {
         recorded = Math.min(recorded + 1, TOKENS);
     }
 
-    public void tokenSent() {
-        txNs[latest] = clock.getAsLong();
+    /** Records the duration of a duty cycle as the workload of the last token that it has received, if any. */
+    public void onCycleEnd(final long lengthNs) {
+        if (isVisitInCycle) {
+            isVisitInCycle = false;
+            workloadNs[latest] = lengthNs;
+        }
     }
 
     /** Returns the mean interval between the last 100 received tokens, in milliseconds ({@code mtt_rx_token}). */
@@ -87,11 +81,11 @@ public final class RingCounters {
         return (int) ((rxNs[latest] - rxNs[oldest]) / (recorded - 1) / 1_000_000);
     }
 
-    /** Returns the mean time from receiving to forwarding a token, in milliseconds ({@code avg_token_workload}). */
+    /** Returns the mean duration of the duty cycles with a token visit, in milliseconds ({@code avg_token_workload}). */
     public int meanTokenWorkloadMs() {
         long sum = 0;
         for (int i = 0; i < recorded; i++) {
-            sum += txNs[i] - rxNs[i];
+            sum += workloadNs[i];
         }
         return recorded == 0 ? 0 : (int) (sum / recorded / 1_000_000);
     }
