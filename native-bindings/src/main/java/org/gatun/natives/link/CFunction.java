@@ -34,13 +34,18 @@ public final class CFunction {
 
     /**
      * Lazy holder of the downcall that does not capture errno. The daemon compiles a class as soon as it is
-     * initialized, and C1 inlines only a handle that has been invoked, so the initializer makes a harmless call.
+     * initialized, and C1 inlines only a handle that has been invoked, so the initializer makes harmless calls.
      */
     private static final class Plain {
+        /** The calls after which the JDK specialises a handle. Code that is compiled earlier retries that at each call. */
+        private static final int CUSTOMIZE_THRESHOLD = 127;
+
         private static final MethodHandle HANDLE = Downcalls.link(SIGNATURE);
 
         static {
-            call(GETPID, 0, 0, 0, 0, 0, 0);
+            for (int i = 0; i <= CUSTOMIZE_THRESHOLD; i++) {
+                call(GETPID, 0, 0, 0, 0, 0, 0);
+            }
         }
 
         static long call(

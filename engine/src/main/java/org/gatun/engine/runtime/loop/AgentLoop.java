@@ -52,12 +52,17 @@ public final class AgentLoop {
     /** Runs the event loop on the calling thread until {@link #stop} is called. */
     public void run() {
         cycleEndNs = clock.getAsLong();
+        // This method is called once, and so stays interpreted for the first 60,000 cycles.
         while (running) {
-            if (idle == Idle.BLOCK) {
-                runCycle(timeoutNs(cycleEndNs));
-            } else if (runCycle(0) == 0) {
-                Thread.onSpinWait();
-            }
+            waitAndRunCycle();
+        }
+    }
+
+    private void waitAndRunCycle() {
+        if (idle == Idle.BLOCK) {
+            runCycle(timeoutNs(cycleEndNs));
+        } else if (runCycle(0) == 0) {
+            Thread.onSpinWait();
         }
     }
 
