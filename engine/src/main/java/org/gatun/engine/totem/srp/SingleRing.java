@@ -112,23 +112,24 @@ public final class SingleRing implements TransportListener {
 
     @Override
     public void onFrame(final MemorySegment s, final long o, final int length, final long nowNs) {
-        received.wrap(s, o, length);
-        if (started && received.isValid() && received.type() == TotemHeader.ORF_TOKEN) {
-            ring.options.beforeVisit().run();
-        }
-        onFrame(received, nowNs);
-    }
-
-    private void onFrame(final Frame frame, final long nowNs) {
         if (!started) {
             return;
         }
-        if (ExitNotice.matches(frame.segment(), frame.offset(), frame.length())) {
-            membership.onExitNotice(noticeHasher.commitmentOf(frame.segment(), frame.offset()), nowNs);
-            return;
+        if (received.wrap(s, o, length).isValid()) {
+            if (received.type() == TotemHeader.ORF_TOKEN) {
+                ring.options.beforeVisit().run();
+            }
+            onFrame(received, nowNs);
+        } else if (ExitNotice.matches(s, o, length)) {
+            membership.onExitNotice(noticeHasher.commitmentOf(s, o), nowNs);
+        } else {
+            onBadFrame(received);
         }
-        if (!frame.isValid()) {
-            onBadFrame(frame);
+    }
+
+    /** Handles a frame that has a valid header, unless the services have meanwhile left the ring. */
+    private void onFrame(final Frame frame, final long nowNs) {
+        if (!started) {
             return;
         }
         if (frame.nodeId() != ring.myId) {
