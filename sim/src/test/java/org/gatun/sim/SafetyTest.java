@@ -327,6 +327,15 @@ final class SafetyTest {
         assertEquals(2, history.quorumAt(1, history.endMs() + 3000).members().size(), history::toString);
     }
 
+    /** The link passes pings, and so stays in use, like one that the successor has just removed from its configuration. */
+    @Test
+    void shouldKeepTheRingIfOnlyTheLinkInUseLosesTheToken() {
+        final Fault fault =
+                new Fault(FaultKind.MTU_BLACK_HOLE, 0, 10_000, List.of(3), List.of(new Fault.Path(3, 1)), 0, 100);
+        final SafetyHistory history = checkedHistory(play(threeNodes(1, 2, true, false), List.of(fault)));
+        assertEquals(List.of(), history.views);
+    }
+
     /** The device polls as soon as the engine resumes, and its timeout must count from then. */
     @Test
     void shouldKeepTheVoteOfTheQuorumDeviceAfterAPause() {

@@ -48,8 +48,8 @@ public interface TransportControl {
     default void onRetransmit() {}
 
     /**
-     * Selects the links for subsequent multicasts: every link that is up, or those of the link policy. Probes use all
-     * links, so that they measure the node rather than one of its links.
+     * Selects the links for subsequent frames: every link that is up, or those of the link policy. Probes use all
+     * links, so that they measure the node rather than one of its links. So does a token that is long overdue.
      */
     default void useAllLinks(final boolean all) {}
 

@@ -822,7 +822,10 @@ final class TokenHandler implements OrfTokenSource {
             ring.network.onTokenOverdue();
         }
         ring.transport.discardPendingSends();
+        // The link in use may be dead, or the successor may have removed it, for longer than the token can wait.
+        ring.network.useAllLinks(ring.offers(ProtocolExtension.FAST_RETRANSMIT));
         sendToken(nowNs);
+        ring.network.useAllLinks(false);
     }
 
     private void sendToken(final long nowNs) {
