@@ -39,6 +39,11 @@ public interface TransportControl {
         return Integer.MAX_VALUE;
     }
 
+    /** Returns whether the transport compresses each frame, which works better for long ones. */
+    default boolean compresses() {
+        return false;
+    }
+
     /** Returns whether frames for all nodes are sent by IP multicast, which a switch may delay relative to tokens. */
     default boolean usesIpMulticast() {
         return false;
@@ -49,7 +54,7 @@ public interface TransportControl {
 
     /**
      * Selects the links for subsequent frames: every link that is up, or those of the link policy. Probes use all
-     * links, so that they measure the node rather than one of its links. So does a token that is long overdue.
+     * links, so that they measure the node rather than one of its links. So does a token after {@code token_retransmit}.
      */
     default void useAllLinks(final boolean all) {}
 

@@ -31,7 +31,7 @@ public final class McastSender {
      * just mean that a reply is late.
      */
     private static final int IDLE_VISITS = 4;
-    /** Bytes reserved in addition to the packet: the frame header and that of an encapsulating recovery frame. */
+    /** The bytes that a frame adds to its packet at most: its header and that of an encapsulating recovery frame. */
     private static final int FRAME_OVERHEAD = 2 * McastMessage.LENGTH;
 
     /**
@@ -111,14 +111,17 @@ public final class McastSender {
         return capacity;
     }
 
-    /** Returns how many more frames can be queued now. */
+    /**
+     * Returns how many more frames can be queued now. Only slots for the longest frames can run out, because there are
+     * enough small ones for both windows and all queues.
+     */
     public int available() {
         final int inQueue = capacity - sendQueue().size() - 2;
         final int inStore = frames.remaining(ring.parameters().netMtu() + FRAME_OVERHEAD) - 1;
         return Math.max(0, Math.min(inQueue, inStore));
     }
 
-    /** Returns whether the send queue has no room for another frame. That is one more than {@link #available}. */
+    /** Returns whether {@link #commit} would fail. One frame still fits when none is {@link #available}. */
     public boolean isFull() {
         return sendQueue().size() >= capacity - 1;
     }
@@ -433,9 +436,10 @@ public final class McastSender {
     }
 
     /**
-     * Returns the length in bytes of the parts into which a packet of the given length is split. Long frames cost less CPU time, so they are
-     * sent once the path has passed bursts of that length. Splitting also stops before the parts fill the frame pool or
-     * the sort queue: C corosync keeps 64 KiB for each frame, and cannot recover half a window.
+     * Returns the length in bytes of the parts into which a packet of the given length is split. Long frames cost less CPU
+     * time, so they are sent once the path has passed bursts of that length, and always if they are compressed. Splitting
+     * also stops before the parts fill the frame pool or the sort queue: C corosync keeps 64 KiB for each frame, and cannot
+     * recover half a window.
      */
     private int maxPartLength(final int packetLength) {
         final int netMtu = ring.parameters().netMtu();
@@ -445,6 +449,7 @@ public final class McastSender {
                 && !waitingTransAck
                 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
                 && !congestion.passes(packetLength)
+                && !ring.network.compresses()
                 && retained < SortQueue.SIZE / (ring.hasCTiming() ? 16 : 4)
                 && frames.remaining(frameLength) > SortQueue.SIZE / 16;
         return splits ? Math.min(netMtu, frameLength - McastMessage.LENGTH) : netMtu;
