@@ -3,7 +3,7 @@ package org.gatun.engine.totem;
 import java.lang.foreign.MemorySegment;
 
 /**
- * The payload of one multicast, still packed, in a reference-counted buffer. Its bytes must not be modified. Confined to
+ * The payload of one multicast, still packed, in a reference-counted buffer. The payload does not change. Confined to
  * the ring thread.
  */
 public interface Packet {

@@ -3,7 +3,8 @@ package org.gatun.ipc.server;
 /**
  * Limits the time that the engine thread spends on clients in one duty cycle. Remaining work is deferred to the next
  * cycle, so that the ring runs in between. The budget is elapsed time, because the cost of a request, page or file
- * depends on the machine. Not thread-safe.
+ * depends on the machine. A cycle with one task does not read the clock, so the first task is not counted.
+ * Not thread-safe.
  */
 final class CycleBudget {
     /** Bounds how long local clients can delay other nodes on each token visit. */

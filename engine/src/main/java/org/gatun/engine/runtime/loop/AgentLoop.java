@@ -9,8 +9,8 @@ import org.gatun.engine.worker.Agent;
 /**
  * The event loop of one thread. Each duty cycle polls the file descriptors, runs the agents, and then sleeps until the
  * next I/O event, deadline or {@link IoWaitStrategy#wake}. Descriptors come first, so that input that has already
- * arrived is processed before a timer expires. All of a cycle's work gets the time at which its wait ended. The clock is
- * read once more after that work, to compute the next wait.
+ * arrived is processed before a timer expires. Descriptors and agents get the time at which the wait ended. The clock is
+ * read once more after their work, to compute the next wait.
  *
  * <p>The agents of the message path run in every cycle. The housekeeping agents follow them and share one deadline.
  * They run only when that is due, after a wake-up, or again after one of them has done work. Whatever else gives them

@@ -20,7 +20,10 @@ import org.gatun.natives.memory.SegmentView;
  * accepted before the services saw a new configuration therefore cannot be interleaved with synchronisation messages,
  * and a full send queue cannot block the synchronisation.
  *
- * <p>An ordinary message that need not wait is packed at once, which saves a copy. Messages that wait in a lane count against the free capacity of the ring's send queue. If that queue is full, a
+ * <p>An ordinary message that need not wait is packed at once, which saves a copy. The ring synchronises at least as long
+ * as the services do, so that never happens to a message of the synchronisation.
+ *
+ * <p>Messages that wait in a lane count against the free capacity of the ring's send queue. If that queue is full, a
  * message stays at the head of its lane, so nothing is lost. Confined to the engine's thread.
  */
 public final class CommandQueue implements TotemGroupSender {

@@ -9,8 +9,8 @@ import org.gatun.natives.linux.MemorySyscalls;
 import org.gatun.natives.memory.SegmentView;
 
 /**
- * A queue made of a Disruptor ring buffer and a circular payload buffer. The producer never blocks; {@link #tryClaim}
- * fails instead. The consumer peeks at the oldest event and removes it only after handling it. Each payload is
+ * A queue made of a Disruptor ring buffer and an optional circular payload buffer. The producer never blocks;
+ * {@link #tryClaim} fails instead. The consumer peeks at the oldest event and removes it only after handling it. Each payload is
  * contiguous. Payload positions increase monotonically. An empty payload buffer rewinds, so the queue touches only as
  * much memory as the consumer's backlog needs. Not thread-safe: its single producer and consumer share a thread.
  */

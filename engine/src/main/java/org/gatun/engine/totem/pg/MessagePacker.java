@@ -179,9 +179,9 @@ final class MessagePacker {
     }
 
     /**
-     * Queues the pending packet. The queue that was current when its messages were accepted always has capacity for it.
-     * An ordinary message therefore never ends up in the synchronisation queue, which becomes current only after a call
-     * of this method.
+     * Queues the pending packet. The queue that was current when its messages were accepted always has capacity for it,
+     * and the synchronisation queue becomes current only after a call of this method. An ordinary message therefore never
+     * ends up there. A packet that is left over from a synchronisation may have to wait for the ordinary queue.
      */
     void flush() {
         if (count > 0 && !sender.isFull()) {

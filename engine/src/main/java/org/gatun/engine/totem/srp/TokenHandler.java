@@ -463,6 +463,8 @@ final class TokenHandler implements OrfTokenSource {
     private void endVisit(final TokenState next, final long nowNs) {
         reservations.endVisit(token, next == TokenState.PASSED, nowNs);
         acknowledgements.beginRotation();
+        // Nothing has been delivered since the visit began, so the services have not packed a message that this would
+        // miss.
         demand = reservations.isParked() && sender.hasBacklog() ? Demand.NEW : Demand.NONE;
         lastToken.store(ring.successor(), token.encoded, token.encode(ring.myId));
         if (ring.state() == RingState.OPERATIONAL

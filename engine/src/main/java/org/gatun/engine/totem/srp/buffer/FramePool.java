@@ -61,12 +61,12 @@ public final class FramePool {
 
     /**
      * Moves a frame to the slot size that {@link #allocate} chooses for {@code capacity} bytes, unless it has that size
-     * or no such slot is free. Its length stays the same, and must not exceed the capacity.
+     * or {@link #allocate} has no such slot. Its length stays the same, and must not exceed the capacity.
      *
      * @return the frame to use from now on
      */
     public PooledFrame resize(final PooledFrame frame, final int capacity) {
-        final PooledFrame copy = frame.owner == slotClass(capacity) ? null : allocateUrgent(capacity);
+        final PooledFrame copy = frame.owner == slotClass(capacity) ? null : allocate(capacity);
         if (copy == null) {
             return frame;
         }
