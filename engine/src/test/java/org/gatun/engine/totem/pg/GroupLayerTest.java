@@ -21,6 +21,23 @@ final class GroupLayerTest {
         }
     }
 
+    /** At this frame size, the send queue has more places than the pool has large slots. */
+    @Test
+    void shouldSynchroniseWhileOrdinaryMessagesFillTheFramePool() {
+        try (SingleNodeRing node = new SingleNodeRing(1900).started()) {
+            final MemorySegment message = MemorySegment.ofArray(new byte[1800]);
+            node.gather();
+            while (node.send(message, 0, 1800)) {
+                continue;
+            }
+            node.run(1000);
+            assertTrue(node.layer.isSynchronising());
+            assertTrue(node.send(message, 16, 0));
+            node.run(300);
+            assertEquals(1, node.messages.size());
+        }
+    }
+
     /** A full delivery queue runs the services while a ring is being installed, after the token visit has begun. */
     @Test
     void shouldKeepAPendingMessageOutOfTheSynchronisation() {

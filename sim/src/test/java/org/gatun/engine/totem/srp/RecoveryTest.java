@@ -362,6 +362,38 @@ final class RecoveryTest {
         }
     }
 
+    /** Each sender stops when its own pool is full, so their queues together overfill it. Recovery needs more frames. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldRecoverWithAFullFramePool(final int survivors) {
+        final RingSettings settings =
+                RingSettings.ofThreeNodes().withNetMtu(3100).with("fail_recv_const", 1_000_000);
+        try (ScriptedRing cluster = new ScriptedRing(3, settings)) {
+            cluster.recording = false;
+            cluster.form(1, 2, 3);
+            cluster.run(2000);
+            cluster.nodes.forEach(ScriptedNode::takeEvents);
+            cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 2;
+            for (final ScriptedNode sender : cluster.nodes) {
+                while (sender.ring.sender().available() > 0) {
+                    sender.sendBytes(new byte[3000]);
+                }
+            }
+            cluster.run(20_000);
+            assertEquals(0, cluster.node(1).ring.sender().available());
+            cluster.nodes.stream().skip(survivors).forEach(ScriptedNode::kill);
+            cluster.loss = hop -> false;
+            final int[] members = IntStream.rangeClosed(1, survivors).toArray();
+            cluster.runUntil(
+                    "a new ring",
+                    10_000,
+                    all -> IntStream.of(members).allMatch(id -> all.node(id).operational(members)));
+            cluster.run(5000);
+            final List<String> events = List.copyOf(cluster.node(survivors).events);
+            assertEquals(events, cluster.node(1).events);
+        }
+    }
+
     @Test
     void shouldNotMixMessagesOfTwoRingsThatMerge() {
         try (ScriptedRing cluster = ring(0)) {

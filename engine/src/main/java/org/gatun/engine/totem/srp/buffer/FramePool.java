@@ -10,8 +10,9 @@ import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.natives.memory.SegmentView;
 
 /**
- * A native memory pool for queued frames, with two slot sizes. The pool grows in blocks up to a fixed limit and never
- * shrinks, so it does not allocate after warm-up. The arena owns the memory. Not thread-safe.
+ * A native memory pool for queued frames, with two slot sizes. The pool grows in blocks and never shrinks, so it does not
+ * allocate after warm-up. Its budget is advisory: callers that can wait or drop a frame check {@link #remaining}, and the
+ * others, such as a recovery, may exceed it. The arena owns the memory. Not thread-safe.
  */
 public final class FramePool {
     /** Maximum frame size of any transport, in bytes. */
@@ -23,53 +24,43 @@ public final class FramePool {
     private static final int ALIGNMENT = 64;
     private static final int SMALL_SLOT = 1536;
     private static final int LARGE_SLOT = FRAME_MAX + 64;
-    private static final int SMALL_LIMIT = 1 << 16;
-    private static final int LARGE_LIMIT = 1 << 11;
-    /** Large slots reserved for the next frames to be delivered. Without them, a full pool could never drain. */
-    private static final int LARGE_RESERVE = 64;
+    private static final int SMALL_BUDGET = 1 << 16;
+    private static final int LARGE_BUDGET = 1 << 11;
 
     private final SlotClass small;
     private final SlotClass large;
 
     public FramePool(final Arena arena) {
-        small = new SlotClass(arena, SMALL_SLOT, SMALL_LIMIT, 512);
-        large = new SlotClass(arena, LARGE_SLOT, LARGE_LIMIT, 16);
+        small = new SlotClass(arena, SMALL_SLOT, SMALL_BUDGET, 512);
+        large = new SlotClass(arena, LARGE_SLOT, LARGE_BUDGET, 16);
     }
 
-    /**
-     * Allocates an uninitialised frame of {@code length} bytes.
-     *
-     * @return the frame, or null if it is too long or no unreserved slot is free
-     */
+    /** Allocates an uninitialised frame of {@code length} bytes, at most {@link #FRAME_MAX} and one multicast header. */
     public PooledFrame allocate(final int length) {
-        return remaining(length) == 0 ? null : allocateUrgent(length);
-    }
-
-    /** Like {@link #allocate}, but may use the reserved slots. Intended for the next message to be delivered. */
-    public PooledFrame allocateUrgent(final int length) {
-        return length > LARGE_SLOT ? null : slotClass(length).allocate(length);
+        check(length <= LARGE_SLOT, "a frame fits a slot");
+        return slotClass(length).allocate(length);
     }
 
     private SlotClass slotClass(final int length) {
         return length <= SMALL_SLOT ? small : large;
     }
 
-    /** Returns how many more frames of {@code length} bytes {@link #allocate} can provide. */
+    /** Returns how many more frames of {@code length} bytes are within the budget. */
     public int remaining(final int length) {
-        return length <= SMALL_SLOT ? small.remaining : Math.max(0, large.remaining - LARGE_RESERVE);
+        return Math.max(0, slotClass(length).remaining);
     }
 
     /**
-     * Moves a frame to the slot size that {@link #allocate} chooses for {@code capacity} bytes, unless it has that size
-     * or {@link #allocate} has no such slot. Its length stays the same, and must not exceed the capacity.
+     * Moves a frame to the slot size that {@link #allocate} chooses for {@code capacity} bytes, unless it has that size.
+     * Its length stays the same, and must not exceed the capacity.
      *
      * @return the frame to use from now on
      */
     public PooledFrame resize(final PooledFrame frame, final int capacity) {
-        final PooledFrame copy = frame.owner == slotClass(capacity) ? null : allocate(capacity);
-        if (copy == null) {
+        if (frame.owner == slotClass(capacity)) {
             return frame;
         }
+        final PooledFrame copy = allocate(capacity);
         copy.setLength(frame.length());
         frame.copyTo(copy, 0, frame.length());
         frame.free();
@@ -137,23 +128,20 @@ public final class FramePool {
         private final int slotSize;
         private final int headroom;
         private final int blockSlots;
-        /** The slots that are free, or that further blocks may add. */
+        /** The budget less the slots in use, which may be negative. */
         private int remaining;
 
         private PooledFrame firstFree;
 
-        SlotClass(final Arena arena, final int slotSize, final int limit, final int blockSlots) {
+        SlotClass(final Arena arena, final int slotSize, final int budget, final int blockSlots) {
             this.arena = arena;
             this.slotSize = slotSize;
             this.headroom = Math.ceilDiv(slotSize / HEADROOM_DIVISOR, ALIGNMENT) * ALIGNMENT;
-            this.remaining = limit;
+            this.remaining = budget;
             this.blockSlots = blockSlots;
         }
 
         PooledFrame allocate(final int length) {
-            if (remaining == 0) {
-                return null;
-            }
             if (firstFree == null) {
                 grow();
             }

@@ -112,13 +112,14 @@ public final class McastSender {
     }
 
     /**
-     * Returns how many more frames can be queued now. Only slots for the longest frames can run out, because there are
-     * enough small ones for both windows and all queues.
+     * Returns how many more frames can be queued now. A synchronisation ignores the budget of the frame pool, which the
+     * ordinary messages that wait for it may have used up.
      */
     public int available() {
-        final int inQueue = capacity - sendQueue().size() - 2;
-        final int inStore = frames.remaining(ring.parameters().netMtu() + FRAME_OVERHEAD) - 1;
-        return Math.max(0, Math.min(inQueue, inStore));
+        final int inQueue = Math.max(0, capacity - sendQueue().size() - 2);
+        return waitingTransAck
+                ? inQueue
+                : Math.min(inQueue, frames.remaining(ring.parameters().netMtu() + FRAME_OVERHEAD));
     }
 
     /** Returns whether {@link #commit} would fail. One frame still fits when none is {@link #available}. */
@@ -127,18 +128,17 @@ public final class McastSender {
     }
 
     /**
-     * Returns a frame with an empty payload, for the caller to fill and {@link #commit}. One must be {@link #available}.
+     * Returns a frame with an empty payload, for the caller to fill and {@link #commit}.
      *
      * @param payloadCapacity the bytes that may be appended, up to the ring's frame size
      */
     public PooledFrame claim(final int payloadCapacity) {
         final PooledFrame frame = frames.allocate(McastMessage.LENGTH + payloadCapacity);
-        check(frame != null, "a frame is claimed only if one is available");
         frame.setLength(McastMessage.LENGTH);
         return frame;
     }
 
-    /** Returns a claimed frame, or a copy in its place, that can hold a longer payload. One must be {@link #available}. */
+    /** Returns a claimed frame, or a copy in its place, that can hold a longer payload. */
     public PooledFrame enlarge(final PooledFrame frame, final int payloadCapacity) {
         return frames.resize(frame, McastMessage.LENGTH + payloadCapacity);
     }
@@ -500,9 +500,6 @@ public final class McastSender {
             prepaid = whole;
         }
         final PooledFrame frame = frames.allocate(maxFrameLength);
-        if (frame == null) {
-            return null;
-        }
         packet.copyTo(frame, 0, McastMessage.LENGTH);
         final int length = splitter.writeNext(
                 packet.segment(),

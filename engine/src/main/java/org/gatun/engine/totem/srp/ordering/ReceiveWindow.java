@@ -25,6 +25,9 @@ public final class ReceiveWindow {
     /** A message counts as lost on the second visit that misses it, which tolerates a rotation of reordering. */
     private static final int UNICAST_MISSES = 2;
 
+    /** The numbers at the start of the window, which are stored even if the pool is full. It could not drain otherwise. */
+    private static final int ALWAYS_STORED = 64;
+
     /** The least {@link #requestLimit}. */
     private static final int REQUESTS_MIN = 4;
 
@@ -90,11 +93,12 @@ public final class ReceiveWindow {
         }
         if (queue != recovery || !recoveryFrames.storeIfKnown(seq, frame)) {
             final int length = frame.length();
-            final PooledFrame copy = seq == myAru + 1 ? frames.allocateUrgent(length) : frames.allocate(length);
-            if (copy == null) {
+            // The old ring's frames are freed only after the recovery, which therefore cannot wait for the pool.
+            if (frames.remaining(length) == 0 && queue == regular && seq - lastReleased > ALWAYS_STORED) {
                 ring.counters.rxMsgDropped++;
                 return false;
             }
+            final PooledFrame copy = frames.allocate(length);
             frame.copyTo(copy, 0, length);
             queue.put(seq, copy);
         }
@@ -110,7 +114,7 @@ public final class ReceiveWindow {
 
     /**
      * Advances the aru. Each further number of a skip gets a skip of the rest, so that it is retransmitted, recovered and
-     * freed like any message. Allocation cannot fail, because there are enough small slots for both windows.
+     * freed like any message.
      */
     private void onStored(final int seq, final Frame frame) {
         highSeqReceived = SequenceNumbers.max(highSeqReceived, seq);

@@ -199,18 +199,16 @@ final class RecoveryFrames {
     /** Copies a message into a new frame with space for an outer header. The frame is valid until {@link #flushed}. */
     private PooledFrame copyWithHeaderSpace(final Frame message) {
         final int length = McastMessage.LENGTH + message.length();
-        final PooledFrame frame = borrowed.size() == BORROWED_CAPACITY ? null : frames.allocateUrgent(length);
-        if (frame != null) {
-            borrowed.add(frame);
-            message.copyTo(frame, McastMessage.LENGTH, message.length());
+        if (borrowed.size() == BORROWED_CAPACITY) {
+            return null;
         }
+        final PooledFrame frame = frames.allocate(length);
+        borrowed.add(frame);
+        message.copyTo(frame, McastMessage.LENGTH, message.length());
         return frame;
     }
 
-    /**
-     * Stores only the outer header of a recovery frame. Allocation cannot fail, because there are enough small slots
-     * for both windows.
-     */
+    /** Stores only the outer header of a recovery frame. */
     private void keepHeader(final int seq, final Frame frame, final int oldSeq) {
         final PooledFrame header = frames.allocate(McastMessage.LENGTH);
         frame.copyTo(header, 0, McastMessage.LENGTH);

@@ -277,8 +277,8 @@ public final class RingContext {
 
     /** Copies a frame into {@link #loopBack}. If that is full, the frame is dropped as on a network. */
     void sendToSelf(final Frame frame, final int length) {
-        final PooledFrame copy = loopBack.size() == LOOPBACK_CAPACITY ? null : frames.allocate(length);
-        if (copy != null) {
+        if (loopBack.size() < LOOPBACK_CAPACITY) {
+            final PooledFrame copy = frames.allocate(length);
             frame.copyTo(copy, 0, length);
             loopBack.add(copy);
         }

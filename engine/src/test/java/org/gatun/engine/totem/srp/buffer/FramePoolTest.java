@@ -2,8 +2,6 @@ package org.gatun.engine.totem.srp.buffer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -34,19 +32,20 @@ final class FramePoolTest {
     }
 
     @Test
-    void shouldKeepLargeSlotsForTheNextMessageWhenFull() {
+    void shouldAllocateBeyondItsBudgetAndRegainThatOnlyBelowIt() {
         try (Arena arena = Arena.ofConfined()) {
             final FramePool store = new FramePool(arena);
             PooledFrame last = null;
-            for (PooledFrame frame = store.allocate(FramePool.FRAME_MAX); frame != null; frame = store.allocate(9000)) {
-                last = frame;
+            while (store.remaining(9000) > 0) {
+                last = store.allocate(9000);
             }
-            assertNotNull(store.allocateUrgent(FramePool.FRAME_MAX));
-            assertNotNull(store.allocate(1000), "small frames have their own slots");
-            assertNull(store.allocate(2000));
+            assertTrue(store.remaining(1000) > 0, "small frames have their own budget");
+            final PooledFrame extra = store.allocate(FramePool.FRAME_MAX);
             last.free();
-            store.allocateUrgent(2000).free();
-            assertNull(store.allocateUrgent(FramePool.FRAME_MAX + 1000));
+            assertEquals(0, store.remaining(9000));
+            extra.free();
+            assertEquals(1, store.remaining(9000));
+            assertThrows(RingCorruptionError.class, () -> store.allocate(FramePool.FRAME_MAX + 1000));
         }
     }
 
