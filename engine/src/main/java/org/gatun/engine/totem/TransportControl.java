@@ -39,11 +39,6 @@ public interface TransportControl {
         return Integer.MAX_VALUE;
     }
 
-    /** Returns whether the transport compresses each frame, which works better for long ones. */
-    default boolean compresses() {
-        return false;
-    }
-
     /** Returns whether frames for all nodes are sent by IP multicast, which a switch may delay relative to tokens. */
     default boolean usesIpMulticast() {
         return false;

@@ -297,11 +297,6 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
     }
 
     @Override
-    public boolean compresses() {
-        return compression.method() != 0;
-    }
-
-    @Override
     public long roundTripNs(final int id) {
         final KnetPeer peer = table.peer(id);
         return peer == null ? 0 : peer.roundTripNs(nowNs);

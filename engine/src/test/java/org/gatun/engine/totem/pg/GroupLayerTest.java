@@ -5,22 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 final class GroupLayerTest {
-    @ParameterizedTest
-    @CsvSource({"false, 8", "true, 1"})
-    void shouldSplitALongPacketUnlessTheTransportCompresses(final boolean compresses, final int frames) {
-        try (SingleNodeRing node = new SingleNodeRing(65_446).started()) {
-            node.maxFrameLength = 1400;
-            node.compresses = compresses;
-            assertTrue(node.send(MemorySegment.ofArray(new byte[10_000]), 0, 10_000));
-            node.run(300);
-            assertEquals(frames, node.packets.size());
-        }
-    }
-
     /** At this frame size, the send queue has more places than the pool has large slots. */
     @Test
     void shouldSynchroniseWhileOrdinaryMessagesFillTheFramePool() {

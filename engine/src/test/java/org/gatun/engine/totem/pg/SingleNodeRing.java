@@ -45,7 +45,6 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
     final GroupLayer layer;
     final SingleRing ring;
     boolean recording = true;
-    boolean compresses;
     /** The longest frame that fits one datagram. */
     int maxFrameLength = Integer.MAX_VALUE;
 
@@ -125,11 +124,6 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
         while (ring.state() == RingState.OPERATIONAL && !regular) {
             ring.doWork(nowNs += STEP_NS);
         }
-    }
-
-    @Override
-    public boolean compresses() {
-        return compresses;
     }
 
     @Override

@@ -437,9 +437,8 @@ public final class McastSender {
 
     /**
      * Returns the length in bytes of the parts into which a packet of the given length is split. Long frames cost less CPU
-     * time, so they are sent once the path has passed bursts of that length, and always if they are compressed. Splitting
-     * also stops before the parts fill the frame pool or the sort queue: C corosync keeps 64 KiB for each frame, and cannot
-     * recover half a window.
+     * time, so they are sent once the path has passed bursts of that length. Splitting also stops before the parts fill the
+     * frame pool or the sort queue: C corosync keeps 64 KiB for each frame, and cannot recover half a window.
      */
     private int maxPartLength(final int packetLength) {
         final int netMtu = ring.parameters().netMtu();
@@ -449,7 +448,6 @@ public final class McastSender {
                 && !waitingTransAck
                 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
                 && !congestion.passes(packetLength)
-                && !ring.network.compresses()
                 && retained < SortQueue.SIZE / (ring.hasCTiming() ? 16 : 4)
                 && frames.remaining(frameLength) > SortQueue.SIZE / 16;
         return splits ? Math.min(netMtu, frameLength - McastMessage.LENGTH) : netMtu;
