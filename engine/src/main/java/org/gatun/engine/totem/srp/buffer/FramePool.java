@@ -4,15 +4,17 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.stream.IntStream;
 import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.natives.memory.SegmentView;
 
 /**
- * A native memory pool for queued frames, with two slot sizes. The pool grows in blocks and never shrinks, so it does not
- * allocate after warm-up. Its budget is advisory: callers that can wait or drop a frame check {@link #remaining}, and the
- * others, such as a recovery, may exceed it. The arena owns the memory. Not thread-safe.
+ * A native memory pool for queued frames. Its slot sizes double from that of a small frame, so a longer one wastes at most
+ * half of its slot. The pool grows in blocks and never shrinks, so it does not allocate after warm-up. Its budget is
+ * advisory: callers that can wait or drop a frame check {@link #remaining}, and the others, such as a recovery, may exceed
+ * it. The arena owns the memory. Not thread-safe.
  */
 public final class FramePool {
     /** Maximum frame size of any transport, in bytes. */
@@ -21,33 +23,43 @@ public final class FramePool {
     /** A frame can grow at its start by its allocated length divided by this; see {@link PooledFrame#prepend}. */
     public static final int HEADROOM_DIVISOR = 32;
 
-    private static final int ALIGNMENT = 64;
-    private static final int SMALL_SLOT = 1536;
-    private static final int LARGE_SLOT = FRAME_MAX + 64;
-    private static final int SMALL_BUDGET = 1 << 16;
-    private static final int LARGE_BUDGET = 1 << 11;
+    /** The smallest slot size in bytes, which holds the frame of one Ethernet packet. */
+    public static final int SMALL_SLOT = 1536;
 
-    private final SlotClass small;
-    private final SlotClass large;
+    private static final int ALIGNMENT = 64;
+    private static final int LARGEST_SLOT = FRAME_MAX + ALIGNMENT;
+    private static final int BLOCK_BYTES = 4 * LARGEST_SLOT;
+    /** The frames that are longer than a small slot. Small ones are bounded by the windows and queues that hold them. */
+    private static final int LONG_FRAME_BUDGET = 1 << 11;
+
+    private final Arena arena;
+    private final SlotClass[] classes;
+    private int longFrames;
 
     public FramePool(final Arena arena) {
-        small = new SlotClass(arena, SMALL_SLOT, SMALL_BUDGET, 512);
-        large = new SlotClass(arena, LARGE_SLOT, LARGE_BUDGET, 16);
+        this.arena = arena;
+        classes = IntStream.iterate(SMALL_SLOT, size -> size / 2 < LARGEST_SLOT, size -> 2 * size)
+                .mapToObj(size -> new SlotClass(Math.min(size, LARGEST_SLOT)))
+                .toArray(SlotClass[]::new);
     }
 
     /** Allocates an uninitialised frame of {@code length} bytes, at most {@link #FRAME_MAX} and one multicast header. */
     public PooledFrame allocate(final int length) {
-        check(length <= LARGE_SLOT, "a frame fits a slot");
         return slotClass(length).allocate(length);
     }
 
     private SlotClass slotClass(final int length) {
-        return length <= SMALL_SLOT ? small : large;
+        check(length <= LARGEST_SLOT, "a frame fits a slot");
+        int index = 0;
+        while (classes[index].slotSize < length) {
+            index++;
+        }
+        return classes[index];
     }
 
     /** Returns how many more frames of {@code length} bytes are within the budget. */
     public int remaining(final int length) {
-        return Math.max(0, slotClass(length).remaining);
+        return length <= SMALL_SLOT ? Integer.MAX_VALUE : Math.max(0, LONG_FRAME_BUDGET - longFrames);
     }
 
     /**
@@ -117,28 +129,23 @@ public final class FramePool {
         public void free() {
             check(references > 0, "a frame is freed once");
             if (--references == 0) {
-                owner.remaining++;
-                owner.push(this);
+                owner.release(this);
             }
         }
     }
 
-    private static final class SlotClass {
-        private final Arena arena;
+    private final class SlotClass {
         private final int slotSize;
         private final int headroom;
-        private final int blockSlots;
-        /** The budget less the slots in use, which may be negative. */
-        private int remaining;
+        /** What a slot in use adds to {@link #longFrames}. */
+        private final int weight;
 
         private PooledFrame firstFree;
 
-        SlotClass(final Arena arena, final int slotSize, final int budget, final int blockSlots) {
-            this.arena = arena;
+        SlotClass(final int slotSize) {
             this.slotSize = slotSize;
             this.headroom = Math.ceilDiv(slotSize / HEADROOM_DIVISOR, ALIGNMENT) * ALIGNMENT;
-            this.remaining = budget;
-            this.blockSlots = blockSlots;
+            this.weight = slotSize > SMALL_SLOT ? 1 : 0;
         }
 
         PooledFrame allocate(final int length) {
@@ -147,20 +154,26 @@ public final class FramePool {
             }
             final PooledFrame frame = firstFree;
             firstFree = frame.nextFree;
-            remaining--;
+            longFrames += weight;
             frame.references = 1;
             // The slot's old header must not decide the byte order.
             frame.wrap(frame.segment(), frame.slotOffset, 0).setLength(length);
             return frame;
         }
 
-        void push(final PooledFrame frame) {
+        void release(final PooledFrame frame) {
+            longFrames -= weight;
+            push(frame);
+        }
+
+        private void push(final PooledFrame frame) {
             frame.nextFree = firstFree;
             firstFree = frame;
         }
 
         private void grow() {
             final long stride = (long) headroom + slotSize;
+            final int blockSlots = BLOCK_BYTES / slotSize;
             final MemorySegment block = arena.allocate(blockSlots * stride, ALIGNMENT);
             for (int slot = blockSlots - 1; slot >= 0; slot--) {
                 push(new PooledFrame(this, block, slot * stride + headroom));

@@ -31,8 +31,6 @@ public final class McastSender {
      * just mean that a reply is late.
      */
     private static final int IDLE_VISITS = 4;
-    /** The bytes that a frame adds to its packet at most: its header and that of an encapsulating recovery frame. */
-    private static final int FRAME_OVERHEAD = 2 * McastMessage.LENGTH;
 
     /**
      * Packets are not split into frames shorter than this (the base MTU of RFC 8899). Each part that a member misses
@@ -119,7 +117,8 @@ public final class McastSender {
         final int inQueue = Math.max(0, capacity - sendQueue().size() - 2);
         return waitingTransAck
                 ? inQueue
-                : Math.min(inQueue, frames.remaining(ring.parameters().netMtu() + FRAME_OVERHEAD));
+                : Math.min(
+                        inQueue, frames.remaining(slotLength(ring.parameters().netMtu())));
     }
 
     /** Returns whether {@link #commit} would fail. One frame still fits when none is {@link #available}. */
@@ -133,14 +132,22 @@ public final class McastSender {
      * @param payloadCapacity the bytes that may be appended, up to the ring's frame size
      */
     public PooledFrame claim(final int payloadCapacity) {
-        final PooledFrame frame = frames.allocate(McastMessage.LENGTH + payloadCapacity);
+        final PooledFrame frame = frames.allocate(slotLength(payloadCapacity));
         frame.setLength(McastMessage.LENGTH);
         return frame;
     }
 
     /** Returns a claimed frame, or a copy in its place, that can hold a longer payload. */
     public PooledFrame enlarge(final PooledFrame frame, final int payloadCapacity) {
-        return frames.resize(frame, McastMessage.LENGTH + payloadCapacity);
+        return frames.resize(frame, slotLength(payloadCapacity));
+    }
+
+    /** A frame that outgrows a small slot gets room for a whole packet, so that it moves at most once. */
+    private int slotLength(final int payloadCapacity) {
+        final int length = McastMessage.LENGTH + payloadCapacity;
+        return length <= FramePool.SMALL_SLOT
+                ? length
+                : McastMessage.LENGTH + ring.parameters().netMtu();
     }
 
     /** Queues a claimed frame, and takes ownership. A safe one is delivered only once all members have received it. */

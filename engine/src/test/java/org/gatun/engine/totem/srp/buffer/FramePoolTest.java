@@ -39,7 +39,7 @@ final class FramePoolTest {
             while (store.remaining(9000) > 0) {
                 last = store.allocate(9000);
             }
-            assertTrue(store.remaining(1000) > 0, "small frames have their own budget");
+            assertTrue(store.remaining(1000) > 0, "small frames have no budget");
             final PooledFrame extra = store.allocate(FramePool.FRAME_MAX);
             last.free();
             assertEquals(0, store.remaining(9000));
@@ -47,6 +47,18 @@ final class FramePoolTest {
             assertEquals(1, store.remaining(9000));
             assertThrows(RingCorruptionError.class, () -> store.allocate(FramePool.FRAME_MAX + 1000));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1537, 2000, 9000, 30_000, FramePool.FRAME_MAX})
+    void shouldUseLittleMoreThanTwiceTheLengthOfALongFrame(final int length) {
+        final FramePool store = new FramePool(Arena.ofAuto());
+        final Set<MemorySegment> blocks = new HashSet<>();
+        final int frames = 1000;
+        for (int i = 0; i < frames; i++) {
+            blocks.add(store.allocate(length).segment());
+        }
+        assertTrue(blocks.stream().mapToLong(MemorySegment::byteSize).sum() < 2.2 * frames * length);
     }
 
     @Test
