@@ -22,7 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class SpscQueueTest {
-    private static final int FRAME_LENGTH = McastMessage.LENGTH + Integer.BYTES;
+    /** Long enough to count against the budget of the pool. */
+    private static final int FRAME_LENGTH = FramePool.SMALL_SLOT + 1;
 
     private final Arena arena = Arena.ofShared();
     private final FramePool frames = new FramePool(arena);
