@@ -1,20 +1,15 @@
 package org.gatun.engine.runtime;
 
-import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
-import org.gatun.engine.runtime.loop.RingAgent;
-import org.gatun.engine.runtime.queue.DeliveryQueue;
-import org.gatun.engine.runtime.queue.RingQueues;
 import org.gatun.engine.runtime.stats.EngineStatistics;
 import org.gatun.engine.runtime.stats.FormationMonitor;
 import org.gatun.engine.runtime.stats.KnetStatistics;
@@ -33,9 +28,7 @@ import org.gatun.engine.service.pload.PloadService;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.ProtocolExtension;
-import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
-import org.gatun.engine.totem.pg.MessageUnpacker;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingOptions;
@@ -59,8 +52,6 @@ public final class Engine implements EngineControl {
     private final RingTransport transport;
     private final SingleRing ring;
 
-    private final RingQueues queues;
-    private final ClientServer clients;
     private final ServiceManager services;
     private final StatisticsMap statistics = new StatisticsMap();
     private final LiveConfiguration live;
@@ -96,58 +87,46 @@ public final class Engine implements EngineControl {
         this.process = process;
         final TotemParameters parameters = configuration.totem().parameters();
         final GatunSettings gatun = configuration.gatun();
-        final RingOptions options = environment.ringOptions(this::deliverNow, this::pollQueues);
-        final Arena arena = options.arena();
+        final RingOptions options = environment.ringOptions();
         transport = environment.transport();
-        clients = environment.clients();
+        final ClientServer clients = environment.clients();
         final RingCounters ringCounters = new RingCounters();
-        final GroupCounters groupCounters = new GroupCounters();
         final BlockingTaskExecutor configurationReader = background("configuration");
         configurationReader.execute(() -> {
             process.initializeInBackground();
             return () -> {};
         });
-        final DutyCycleTracker cycles = new DutyCycleTracker();
+        final DutyCycleTracker cycles = new DutyCycleTracker(ringCounters);
         final MembershipHistory history = new MembershipHistory();
         final RingEventLogger ringLog = new RingEventLogger(this::ringParameters, history, this::onRingInstalled);
 
-        final DeliveryQueue packets = new DeliveryQueue();
-        final GroupLayer groups = new GroupLayer(arena, parameters.nodeId(), parameters.netMtu(), packets);
+        final GroupLayer groups = new GroupLayer(options.arena(), parameters.nodeId(), parameters.netMtu());
+        final DeliveryQueue deliveries = new DeliveryQueue(groups, clients, environment::onConfigurationChange);
         ring = new SingleRing(
                 parameters,
                 transport,
                 process.ringIds(parameters.nodeId(), closer),
-                environment.observeRing(groups),
+                environment.observeRing(deliveries),
                 ringCounters,
                 environment.observeEvents(ringLog),
                 options);
-        groups.bind(ring);
-        queues = new RingQueues(arena, packets, groups);
-
         live = new LiveConfiguration(configuration, process, ring, transport, configurationReader);
 
         services = new ServiceManager(
-                queues.commands(),
+                groups,
                 clients,
                 configuration.keys(),
                 new NodelistDirectory(live::totem, transport.knetLinks()),
                 this,
                 statistics,
                 environment::nanoTime);
-        queues.deliverTo(new MessageUnpacker(services, groupCounters), environment::onConfigurationChange);
+        groups.bind(ring, services, ringCounters);
         clients.setDispatcher(services.dispatcher());
         final FormationMonitor formation =
                 new FormationMonitor(() -> ringCounters.continuousGather, transport::continuousSendFailures);
         final CpgService cpg = new CpgService();
         new EngineStatistics(statistics)
-                .register(
-                        ringCounters,
-                        ring.sender()::available,
-                        queues.commands(),
-                        cpg.deliveryTimes(),
-                        transport,
-                        formation,
-                        cycles);
+                .register(ringCounters, groups, cpg.deliveryTimes(), transport, formation, cycles);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
         statistics.add("stats.engine.crypto_change_pending", live::cryptoChangePending);
         final KnetLinkStatusSource links = transport.knetLinks();
@@ -164,7 +143,7 @@ public final class Engine implements EngineControl {
         final ReportPublisher historyQuery =
                 new ReportPublisher(MemberReport.HISTORY, nodeId, statistics, history::text, wake);
         historyQuery.track(configuration.keys(), ring.exchangeHistory(historyQuery)::request);
-        final RingAgent ringAgent = new RingAgent(transport, ring, queues);
+        final RingAgent ringAgent = new RingAgent(transport, ring, deliveries, groups, services.timers(), clients);
         environment.register(ringAgent);
         final List<Agent> housekeeping =
                 new ArrayList<>(List.of(new StopAgent(), formation.agent(), transportStatistics, historyQuery));
@@ -177,18 +156,12 @@ public final class Engine implements EngineControl {
         housekeeping.addAll(process.agents());
         housekeeping.addAll(live.agents());
         housekeeping.addAll(environment.agents(live::totem, statistics));
-        // Deliver twice: what the ring has read from the network, and what its own duty cycle produces.
-        final List<Agent> agents = List.of(queues, services, clients, ringAgent, queues);
         final int cpus = Runtime.getRuntime().availableProcessors();
         final GatunSettings.Idle idle = gatun.idleOn(cpus);
         if (idle != gatun.idle()) {
             LOG.warn("Ignoring gatun.idle_strategy: it needs more CPUs than the {} available to the engine", cpus);
         }
-        final LongConsumer onCycleEnd = lengthNs -> {
-            cycles.add(lengthNs);
-            ringCounters.onCycleEnd(lengthNs);
-        };
-        loop = new AgentLoop(environment.waiter(), environment::nanoTime, idle, onCycleEnd, housekeeping, agents);
+        loop = new AgentLoop(environment.waiter(), idle, cycles, ringAgent, housekeeping);
     }
 
     private TotemParameters ringParameters() {
@@ -239,16 +212,6 @@ public final class Engine implements EngineControl {
     /** Returns the ring. It is confined to the service thread. */
     public SingleRing ring() {
         return ring;
-    }
-
-    private void deliverNow() {
-        queues.drainDeliveries();
-        clients.wakeClients();
-    }
-
-    private void pollQueues() {
-        queues.drainDeliveries();
-        queues.pollCommands();
     }
 
     /**

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.runtime.loop.IoWaitStrategy;
-import org.gatun.engine.runtime.loop.RingAgent;
+import org.gatun.engine.runtime.loop.Poller;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.srp.state.RingEventListener;
@@ -32,13 +32,13 @@ public interface EngineEnvironment {
     IoWaitStrategy waiter();
 
     /** Sets the agent to call when the transport has input. Called once. */
-    void register(RingAgent ring);
+    void register(Poller.Source ring);
 
     /** See {@link EngineControl#background}. */
     BlockingTaskExecutor background(String name);
 
     /** Returns the ring's memory, randomness and extensions. Called once. */
-    RingOptions ringOptions(Runnable onEarlyDelivery, Runnable beforeVisit);
+    RingOptions ringOptions();
 
     /**
      * Returns the housekeeping agents that monitor the host and complete background tasks. Whatever gives them work

@@ -3,6 +3,7 @@ package org.gatun.engine.runtime;
 import java.lang.foreign.MemorySegment;
 import java.util.function.Consumer;
 import org.gatun.engine.log.RateLimiter;
+import org.gatun.engine.runtime.loop.Poller;
 import org.gatun.engine.service.ClientRequestDispatcher;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.ipc.IpcException;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Adapts the IPC server to the services, passing connections and requests to the {@link ClientRequestDispatcher}.
  * Confined to the service thread.
  */
-final class IpcServerAdapter implements ClientServer {
+final class IpcServerAdapter implements ClientServer, Poller.Clients {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
     private static final Logger MAIN_LOG = LoggerFactory.getLogger("MAIN");
     private static final int SERVICES = 64;
@@ -43,6 +44,21 @@ final class IpcServerAdapter implements ClientServer {
     @Override
     public void setDispatcher(final ClientRequestDispatcher target) {
         dispatcher = target;
+    }
+
+    @Override
+    public void onReady(final long data, final int events, final long nowNs) {
+        server.onReady(data, events, nowNs);
+    }
+
+    @Override
+    public int pollRequests() {
+        return server.pollRequests();
+    }
+
+    @Override
+    public boolean requestWakeUps() {
+        return server.requestWakeUps();
     }
 
     @Override

@@ -11,7 +11,6 @@ import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.runtime.loop.IoWaitStrategy;
 import org.gatun.engine.runtime.loop.Poller;
-import org.gatun.engine.runtime.loop.RingAgent;
 import org.gatun.engine.runtime.stats.SchedulingMonitor;
 import org.gatun.engine.service.stats.SchedulingMisses;
 import org.gatun.engine.service.stats.StatisticsMap;
@@ -75,7 +74,7 @@ final class SystemEnvironment implements EngineEnvironment {
                         clientFiles::executeDetached),
                 IpcServer::close);
         clients = new IpcServerAdapter(server);
-        waiter.setClients(server::onReady, server::pollRequests, server::requestWakeUps);
+        waiter.setClients(clients);
     }
 
     private static RingTransport createTransport(final EngineConfiguration configuration) {
@@ -115,7 +114,7 @@ final class SystemEnvironment implements EngineEnvironment {
     }
 
     @Override
-    public void register(final RingAgent ring) {
+    public void register(final Poller.Source ring) {
         waiter.setNetwork(ring);
         transport.register(waiter.descriptor(), (long) Poller.NETWORK << Poller.OWNER_SHIFT, waiter::wake);
     }
@@ -129,16 +128,14 @@ final class SystemEnvironment implements EngineEnvironment {
     }
 
     @Override
-    public RingOptions ringOptions(final Runnable onEarlyDelivery, final Runnable beforeVisit) {
+    public RingOptions ringOptions() {
         return new RingOptions(
                 arena,
                 limit -> ThreadLocalRandom.current().nextInt(limit + 1),
                 _ -> 0,
                 transport,
                 capabilities,
-                exitNotifier == null ? null : exitNotifier.notice(),
-                onEarlyDelivery,
-                beforeVisit);
+                exitNotifier == null ? null : exitNotifier.notice());
     }
 
     @Override

@@ -17,19 +17,18 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.TotemGroupSender;
-import org.gatun.engine.worker.Agent;
 import org.gatun.ipc.message.RequestHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the services, dispatches executive messages to them, drives their synchronisation and timers, and stops them in
+ * Loads the services, dispatches executive messages to them, drives their synchronisation, and stops them in
  * priority order.
  *
  * <p>Confined to the service thread, including the {@link TotemGroupListener} callbacks, the {@link #dispatcher()} and the
- * duty cycle.
+ * {@link #timers()}.
  */
-public final class ServiceManager implements TotemGroupListener, Agent {
+public final class ServiceManager implements TotemGroupListener {
     private static final int SERVICES_MAX = 64;
     private static final Logger LOGGER = LoggerFactory.getLogger("SERV");
     private static final long STOP_DEADLINE_NS = 500_000_000L;
@@ -68,7 +67,7 @@ public final class ServiceManager implements TotemGroupListener, Agent {
      * @param nodes the directory of node addresses and links
      * @param control controls engine shutdown, reload and logging
      * @param statistics the map in which per-connection statistics are registered
-     * @param clock the monotonic clock of {@link #doWork}, in nanoseconds
+     * @param clock the monotonic clock of the timers, in nanoseconds
      */
     public ServiceManager(
             final TotemGroupSender groups,
@@ -130,16 +129,9 @@ public final class ServiceManager implements TotemGroupListener, Agent {
         }
     }
 
-    /** Fires expired timers and returns how many fired. */
-    @Override
-    public int doWork(final long nowNs) {
-        return timers.advance(nowNs);
-    }
-
-    @Override
-    public long nextDeadlineNs(final long nowNs) {
-        final long deadlineNs = timers.nextDeadlineNs();
-        return deadlineNs == Long.MAX_VALUE ? nowNs + MAX_SLEEP_NS : deadlineNs;
+    /** Returns the services' timers, which the caller must advance in each duty cycle. */
+    public ServiceTimers timers() {
+        return timers;
     }
 
     /**

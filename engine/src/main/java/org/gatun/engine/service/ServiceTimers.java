@@ -79,9 +79,13 @@ public final class ServiceTimers {
      */
     public int advance(final long nowNs) {
         cycleNs = nowNs;
+        return earliestNs == Long.MAX_VALUE ? 0 : fire(nowNs);
+    }
+
+    private int fire(final long nowNs) {
         int fired = 0;
         // An action may create or remove timers. A timer skipped as a result fires on the next call.
-        for (int i = 0; earliestNs != Long.MAX_VALUE && earliestNs - nowNs <= 0 && i < timers.size(); i++) {
+        for (int i = 0; earliestNs - nowNs <= 0 && i < timers.size(); i++) {
             final Timer timer = timers.get(i);
             if (timer.isDue(nowNs)) {
                 timer.cancel();

@@ -24,7 +24,10 @@ public interface TotemGroupListener {
      */
     void onConfigurationChange(boolean transitional, RingId ringId, int[] members, int[] left, int[] joined);
 
-    /** See {@link PacketListener#onUnacknowledgedMessages}. */
+    /**
+     * Reports that a ring ends with messages of this node that no quorum may have received. They are delivered next, and
+     * clients must not see them before the quorum of the new ring.
+     */
     void onUnacknowledgedMessages();
 
     /** Called at the end of the first token visit after {@link TotemGroupSender#requestTokenCallback}. */

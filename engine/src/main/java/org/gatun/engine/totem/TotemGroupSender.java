@@ -1,7 +1,44 @@
 package org.gatun.engine.totem;
 
+import java.lang.foreign.MemorySegment;
+
 /** The interface through which services use the Totem ring: its commands, and flow control. Not thread-safe. */
-public interface TotemGroupSender extends RingCommands {
+public interface TotemGroupSender {
+    /** Returns this node's id. */
+    int localNodeId();
+
+    /**
+     * Queues a message for delivery to every member, including this node. Both parts are copied before the call
+     * returns.
+     *
+     * @param head the first part (a message header), {@code headLength} bytes from {@code headOffset}
+     * @param body the second part, which may be empty
+     * @return {@code false} if the send queue is full. Nothing was queued, and the caller may retry later.
+     * @throws IllegalArgumentException if the message exceeds the reassembly limit of just over 1 MiB. Nothing was
+     *     queued.
+     */
+    boolean multicast(
+            MessageKind kind,
+            GroupName group,
+            MemorySegment head,
+            long headOffset,
+            int headLength,
+            MemorySegment body,
+            long bodyOffset,
+            int bodyLength);
+
+    /** Reports that service synchronisation has completed on all members, so that ordinary messages may flow again. */
+    void synchronisationComplete();
+
+    /** Requests one {@link TotemGroupListener#onTokenSent} call at the next token visit, and cancels any token hold. */
+    void requestTokenCallback();
+
+    /** Forces the ring into the gather state. */
+    void forceGather();
+
+    /** Replaces the rule by which the ring decides whether this node must give up its quorum. */
+    void updateQuorumRule(QuorumRule rule);
+
     /**
      * Reserves send queue capacity for a message of {@code bodyBytes} to the services group.
      *

@@ -1,7 +1,7 @@
 package org.gatun.engine.worker;
 
 /**
- * A unit of work that the event loop polls. An agent of the message path runs in every duty cycle. A housekeeping agent
+ * A unit of work that the event loop polls. The agent of the message path runs in every duty cycle. A housekeeping agent
  * is guaranteed to run only at its deadline and after a wake-up. Whatever else gives it work, even on the loop's own
  * thread, must wake the loop, or that work waits for up to {@link #MAX_SLEEP_NS}.
  */

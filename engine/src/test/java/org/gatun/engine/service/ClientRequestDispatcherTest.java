@@ -9,7 +9,6 @@ import java.util.List;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.engine.totem.SendQueueLevel;
-import org.gatun.engine.worker.Agent;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.RequestHeader;
@@ -167,10 +166,10 @@ final class ClientRequestDispatcherTest {
         node.request(CPG, session, request(CpgMessages.LOCAL_GET, 16));
         assertEquals(RequestRateLimit.OFF_2, node.sessions().rate(CPG));
         node.ring().level(SendQueueLevel.GOOD);
-        assertTrue(node.manager().nextDeadlineNs(0) <= 1_000_000L);
+        assertTrue(node.manager().timers().nextDeadlineNs() <= 1_000_000L);
         node.doWork(2_000_000L);
         assertEquals(RequestRateLimit.NORMAL, node.sessions().rate(CPG));
-        assertEquals(Agent.MAX_SLEEP_NS, node.manager().nextDeadlineNs(0));
+        assertEquals(Long.MAX_VALUE, node.manager().timers().nextDeadlineNs());
     }
 
     @Test

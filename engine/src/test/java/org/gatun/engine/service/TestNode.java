@@ -37,7 +37,7 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     /** Sets the clock and fires the expired timers. */
     public void doWork(final long timeNs) {
         nowNs = timeNs;
-        manager.doWork(nowNs);
+        manager.timers().advance(nowNs);
     }
 
     public TestRing.Node ring() {

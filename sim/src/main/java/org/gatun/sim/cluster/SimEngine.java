@@ -24,7 +24,7 @@ import org.gatun.engine.runtime.EngineEnvironment;
 import org.gatun.engine.runtime.EngineHost;
 import org.gatun.engine.runtime.OfferedExtensions;
 import org.gatun.engine.runtime.loop.IoWaitStrategy;
-import org.gatun.engine.runtime.loop.RingAgent;
+import org.gatun.engine.runtime.loop.Poller;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
@@ -63,7 +63,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
     private final Queue<ConfigurationId> unreported = new ArrayDeque<>();
 
     private ConfigurationId configuration;
-    private RingAgent ringAgent;
+    private Poller.Source ringAgent;
     private boolean woken;
 
     /** Reads the host's {@code corosync.conf} and creates the engine, which is not started yet. */
@@ -126,7 +126,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
     }
 
     @Override
-    public void register(final RingAgent agent) {
+    public void register(final Poller.Source agent) {
         ringAgent = agent;
     }
 
@@ -155,7 +155,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
     }
 
     @Override
-    public RingOptions ringOptions(final Runnable onEarlyDelivery, final Runnable beforeVisit) {
+    public RingOptions ringOptions() {
         final Set<ProtocolExtension> capabilities = switch (host.kind) {
             case GATUN, GATUN_TIMEOUT -> OfferedExtensions.offered(gatun, transport.control());
             case C_RULES -> EnumSet.of(ProtocolExtension.SAFE_DELIVERY);
@@ -170,9 +170,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
                 host.cluster.plan()::firstSeqOf,
                 transport.control(),
                 capabilities,
-                exitNotice,
-                onEarlyDelivery,
-                beforeVisit);
+                exitNotice);
     }
 
     @Override

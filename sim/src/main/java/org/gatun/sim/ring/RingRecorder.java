@@ -6,9 +6,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TransportControl;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.sim.evs.ConfigurationId;
 import org.gatun.sim.evs.ProcessTrace;
@@ -172,9 +172,8 @@ public final class RingRecorder implements RingListener {
     }
 
     @Override
-    public void onPacket(final Packet packet) {
-        final TotemFrame frame = new TotemFrame(packet.segment()
-                .asSlice(packet.payloadOffset() - TotemFrame.PAYLOAD, TotemFrame.PAYLOAD + packet.payloadLength()));
+    public void onPacket(final PooledFrame packet) {
+        final TotemFrame frame = new TotemFrame(packet.segment().asSlice(packet.offset(), packet.length()));
         final int seq = frame.seq();
         deliveredIn = frame.messageRing();
         deliveredUpTo = seq;
@@ -205,8 +204,18 @@ public final class RingRecorder implements RingListener {
     }
 
     @Override
-    public void onSynchronisation(final boolean waiting) {
-        layer.onSynchronisation(waiting);
+    public void onSynchronisation() {
+        layer.onSynchronisation();
+    }
+
+    @Override
+    public void beforeVisit() {
+        layer.beforeVisit();
+    }
+
+    @Override
+    public void onEarlyDelivery() {
+        layer.onEarlyDelivery();
     }
 
     @Override

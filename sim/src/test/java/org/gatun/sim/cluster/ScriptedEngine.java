@@ -12,9 +12,7 @@ import org.gatun.engine.runtime.Closer;
 import org.gatun.engine.runtime.EngineConfiguration;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
-import org.gatun.engine.totem.pg.MessageUnpacker;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
@@ -57,8 +55,8 @@ final class ScriptedEngine extends SimEngine {
     }
 
     @Override
-    public RingOptions ringOptions(final Runnable onEarlyDelivery, final Runnable beforeVisit) {
-        final RingOptions options = super.ringOptions(onEarlyDelivery, beforeVisit);
+    public RingOptions ringOptions() {
+        final RingOptions options = super.ringOptions();
         node.arena = options.arena();
         return new RingOptions(
                 options.arena(),
@@ -66,17 +64,12 @@ final class ScriptedEngine extends SimEngine {
                 options.firstSeq(),
                 options.network(),
                 node.capabilities,
-                node.exitNotice,
-                onEarlyDelivery,
-                beforeVisit);
+                node.exitNotice);
     }
 
     @Override
     public RingListener observeRing(final RingListener groups) {
-        node.layer = node.script.grouped
-                ? new GroupLayer(
-                        node.arena, node.id, node.parameters.netMtu(), new MessageUnpacker(node, new GroupCounters()))
-                : null;
+        node.layer = node.script.grouped ? new GroupLayer(node.arena, node.id, node.parameters.netMtu()) : null;
         return node.layer == null ? node : node.layer;
     }
 

@@ -15,7 +15,6 @@ import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
-import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
@@ -23,10 +22,13 @@ import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
+import org.gatun.engine.totem.srp.ordering.McastSender.SendQueue;
 import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.natives.memory.SegmentView;
 import org.gatun.sim.cluster.ScriptedRing.View;
 import org.gatun.sim.plan.Fault;
@@ -96,6 +98,10 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     StatisticsMap statistics;
 
     private boolean synchronises;
+
+    /** Whether the last configuration has yet to be synchronised. */
+    public boolean isSynchronising;
+
     private int incarnation;
 
     ScriptedNode(final ScriptedRing script, final SimHost host, final RingSettings settings) {
@@ -112,6 +118,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
                 .putInt(++incarnation)
                 .array());
         events.clear();
+        isSynchronising = true;
         resumeHost();
         host.start((_, trace) -> new ScriptedEngine(this, trace));
         ring = host.ring();
@@ -119,7 +126,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
         if (layer == null) {
             ring.sender().setPacketHandlers(null, null);
         } else {
-            layer.bind(ring);
+            layer.bind(ring, this, new RingCounters());
         }
         host.engine.transport.doWork(nowNs());
     }
@@ -137,9 +144,25 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     void afterCycle() {
         if (synchronises && host.runs()) {
             synchronises = false;
-            ring.synchronisationComplete();
+            completeSynchronisation();
             host.wake();
         }
+    }
+
+    /** Ends the synchronisation, as the services would. */
+    public void completeSynchronisation() {
+        isSynchronising = false;
+        if (layer == null) {
+            ring.synchronisationComplete();
+        } else {
+            layer.synchronisationComplete();
+            layer.applyCommands();
+        }
+    }
+
+    /** Returns the queue that gets this node's next message. */
+    public SendQueue sendQueue() {
+        return ring.sender().queue(isSynchronising);
     }
 
     /** Crashes the host, unless it is down already. */
@@ -219,7 +242,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
         ring.requestSend();
         final PooledFrame frame = ring.sender().claim((int) payload.byteSize());
         frame.append(new SegmentView(payload), 0, (int) payload.byteSize());
-        ring.sender().commit(frame, safe);
+        sendQueue().add(frame, safe);
     }
 
     /** Queues each value as a safe message. */
@@ -229,7 +252,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
 
     private boolean send(final boolean safe, final int... values) {
         for (final int value : values) {
-            if (ring.sender().isFull()) {
+            if (sendQueue().isFull()) {
                 return false;
             }
             queue(MemorySegment.ofArray(new int[] {value}), safe);
@@ -269,13 +292,14 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     }
 
     @Override
-    public void onPacket(final Packet packet) {
-        final MemorySegment payload = packet.segment().asSlice(packet.payloadOffset(), packet.payloadLength());
+    public void onPacket(final PooledFrame packet) {
+        final MemorySegment payload =
+                packet.segment().asSlice(packet.offset() + McastMessage.LENGTH, packet.length() - McastMessage.LENGTH);
         if (payload.byteSize() > Integer.BYTES) {
             payloads.add(payload.toArray(ValueLayout.JAVA_BYTE));
         }
         // A forged packet may be shorter than an int.
-        final int value = packet.segment().get(ScriptedRing.INT, packet.payloadOffset());
+        final int value = packet.segment().get(ScriptedRing.INT, packet.offset() + McastMessage.LENGTH);
         events.add(packet.nodeId() + ":" + value);
         script.onDelivery.onDelivery(id, packet.nodeId(), value);
     }
@@ -304,6 +328,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
         events.add((transitional ? "trans " : "regular ") + ringId + " members " + text(members)
                 + " left " + text(left) + " joined "
                 + text(joined));
+        isSynchronising = true;
         synchronises = !transitional && !holdsSynchronisation;
     }
 
@@ -312,7 +337,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     }
 
     @Override
-    public void onSynchronisation(final boolean waiting) {}
+    public void onSynchronisation() {}
 
     @Override
     public void onTokenReceived() {}

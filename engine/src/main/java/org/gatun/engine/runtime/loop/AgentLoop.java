@@ -1,8 +1,6 @@
 package org.gatun.engine.runtime.loop;
 
 import java.util.List;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.gatun.engine.config.model.GatunSettings.Idle;
 import org.gatun.engine.worker.Agent;
 
@@ -10,59 +8,53 @@ import org.gatun.engine.worker.Agent;
  * The event loop of one thread. Each duty cycle polls the file descriptors, runs the agents, and then sleeps until the
  * next I/O event, deadline or {@link IoWaitStrategy#wake}. Descriptors come first, so that input that has already
  * arrived is processed before a timer expires. Descriptors and agents get the time at which the wait ended. The clock is
- * read once more after their work, to compute the next wait.
+ * read once more after their work, to compute the next wait and the cycle time.
  *
- * <p>The agents of the message path run in every cycle. The housekeeping agents follow them and share one deadline.
+ * <p>The agent of the message path runs in every cycle. The housekeeping agents follow it and share one deadline.
  * They run only when that is due, after a wake-up, or again after one of them has done work. Whatever else gives them
  * work must call {@link #wake}, or that work waits for up to {@link Agent#MAX_SLEEP_NS}.
  */
 public final class AgentLoop {
     private final IoWaitStrategy waiter;
-    private final LongSupplier clock;
     private final Idle idle;
-    private final LongConsumer onCycleEnd;
+    private final DutyCycleTracker cycles;
+    private final Agent messagePath;
     private final Agent[] housekeeping;
-    private final Agent[] agents;
     private volatile boolean running = true;
     private long cycleEndNs;
     private long housekeepingNs;
 
-    /**
-     * Creates a loop.
-     *
-     * @param clock the monotonic time in nanoseconds
-     * @param onCycleEnd receives the duration of each duty cycle in nanoseconds, excluding sleep
-     */
     public AgentLoop(
             final IoWaitStrategy waiter,
-            final LongSupplier clock,
             final Idle idle,
-            final LongConsumer onCycleEnd,
-            final List<Agent> housekeeping,
-            final List<Agent> agents) {
+            final DutyCycleTracker cycles,
+            final Agent messagePath,
+            final List<Agent> housekeeping) {
         this.waiter = waiter;
-        this.clock = clock;
         this.idle = idle;
-        this.onCycleEnd = onCycleEnd;
+        this.cycles = cycles;
+        this.messagePath = messagePath;
         this.housekeeping = housekeeping.toArray(Agent[]::new);
-        this.agents = agents.toArray(Agent[]::new);
-        housekeepingNs = clock.getAsLong();
+        housekeepingNs = waiter.nanoTime();
     }
 
     /** Runs the event loop on the calling thread until {@link #stop} is called. */
     public void run() {
-        cycleEndNs = clock.getAsLong();
-        // This method is called once, and so stays interpreted for the first 60,000 cycles.
+        cycleEndNs = waiter.nanoTime();
+        // This method is called once, and so stays interpreted. The inner loop returns often enough to be compiled.
         while (running) {
-            waitAndRunCycle();
+            runUntilHousekeeping();
         }
     }
 
-    private void waitAndRunCycle() {
-        if (idle == Idle.BLOCK) {
-            runCycle(timeoutNs(cycleEndNs));
-        } else if (runCycle(0) == 0) {
-            Thread.onSpinWait();
+    private void runUntilHousekeeping() {
+        final long dueNs = housekeepingNs;
+        while (running && housekeepingNs == dueNs) {
+            if (idle == Idle.BLOCK) {
+                runCycle(timeoutNs(cycleEndNs));
+            } else if (runCycle(0) == 0) {
+                Thread.onSpinWait();
+            }
         }
     }
 
@@ -75,39 +67,31 @@ public final class AgentLoop {
     public int runCycle(final long timeoutNs) {
         int work = waiter.poll(timeoutNs);
         final long nowNs = waiter.waitEndNs();
-        work += doWork(agents, nowNs);
+        work += messagePath.doWork(nowNs);
         if (waiter.takeWakeUp() || housekeepingNs - nowNs <= 0) {
-            final int done = doWork(housekeeping, nowNs);
-            housekeepingNs = done > 0 ? nowNs : earliestNs(housekeeping, nowNs, nowNs + Agent.MAX_SLEEP_NS);
-            work += done;
+            work += runHousekeeping(nowNs);
         }
-        cycleEndNs = clock.getAsLong();
-        onCycleEnd.accept(cycleEndNs - nowNs);
+        cycleEndNs = waiter.nanoTime();
+        cycles.add(cycleEndNs - nowNs);
         return work;
     }
 
-    private static int doWork(final Agent[] group, final long nowNs) {
+    private int runHousekeeping(final long nowNs) {
         int work = 0;
-        for (final Agent agent : group) {
+        for (final Agent agent : housekeeping) {
             work += agent.doWork(nowNs);
         }
+        long sleepNs = work > 0 ? 0 : Agent.MAX_SLEEP_NS;
+        for (final Agent agent : housekeeping) {
+            sleepNs = Math.min(sleepNs, agent.nextDeadlineNs(nowNs) - nowNs);
+        }
+        housekeepingNs = nowNs + sleepNs;
         return work;
     }
 
     /** Returns the nanoseconds until the earliest deadline of an agent, from 0 to {@link Agent#MAX_SLEEP_NS}. */
     public long timeoutNs(final long nowNs) {
-        return Math.max(0, earliestNs(agents, nowNs, housekeepingNs) - nowNs);
-    }
-
-    private static long earliestNs(final Agent[] group, final long nowNs, final long latestNs) {
-        long deadlineNs = latestNs;
-        for (final Agent agent : group) {
-            final long next = agent.nextDeadlineNs(nowNs);
-            if (next - deadlineNs < 0) {
-                deadlineNs = next;
-            }
-        }
-        return deadlineNs;
+        return Math.max(0, Math.min(messagePath.nextDeadlineNs(nowNs) - nowNs, housekeepingNs - nowNs));
     }
 
     /** Returns whether {@link #stop} has been called. Thread-safe. */

@@ -1,6 +1,7 @@
 package org.gatun.engine.runtime.loop;
 
 import org.gatun.engine.totem.srp.state.LatencyHistogram;
+import org.gatun.engine.totem.srp.state.RingCounters;
 
 /**
  * Tracks the duration of a thread's duty cycles. A cycle includes any time that the thread was descheduled, but not its
@@ -11,12 +12,19 @@ public final class DutyCycleTracker {
     private static final int NANOS_PER_US = 1000;
 
     private final LatencyHistogram histogram = new LatencyHistogram();
+    private final RingCounters ring;
     private long maxCycleTimeNs;
     private long slowCycles;
+
+    /** Creates a tracker that also supplies the ring's token workload. */
+    public DutyCycleTracker(final RingCounters ring) {
+        this.ring = ring;
+    }
 
     /** Records the duration of a cycle in nanoseconds. */
     public void add(final long lengthNs) {
         histogram.add(lengthNs);
+        ring.onCycleEnd(lengthNs);
         maxCycleTimeNs = Math.max(maxCycleTimeNs, lengthNs);
         if (lengthNs > SLOW_CYCLE_NS) {
             slowCycles++;

@@ -1,6 +1,6 @@
 package org.gatun.engine.runtime.loop;
 
-/** The I/O wait of an {@link AgentLoop}. Confined to the loop's thread, except for {@link #wake}. */
+/** The clock and the I/O wait of an {@link AgentLoop}. Confined to the loop's thread, except for {@link #wake}. */
 public interface IoWaitStrategy extends AutoCloseable {
     /**
      * Waits up to {@code timeoutNs} and dispatches ready descriptors to their owners; 0 does not wait.
@@ -9,7 +9,10 @@ public interface IoWaitStrategy extends AutoCloseable {
      */
     int poll(long timeoutNs);
 
-    /** Returns the time on the loop's clock at which the last {@link #poll} ended its wait. */
+    /** Returns the monotonic time in nanoseconds. */
+    long nanoTime();
+
+    /** Returns the time at which the last {@link #poll} ended its wait. */
     long waitEndNs();
 
     /** Returns whether {@link #wake} has been called since the last call of this method. */

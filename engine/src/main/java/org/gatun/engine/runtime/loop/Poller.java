@@ -3,8 +3,6 @@ package org.gatun.engine.runtime.loop;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.ipc.queue.EventFdSignal;
 import org.gatun.natives.abi.LinuxAbi;
@@ -36,6 +34,15 @@ public final class Poller implements IoWaitStrategy {
         void onReady(long data, int events, long nowNs);
     }
 
+    /** The owner of the clients' descriptors, and of their queues in shared memory. */
+    public interface Clients extends Source {
+        /** Serves the queues, and returns the amount of work done. */
+        int pollRequests();
+
+        /** Asks the clients to signal their next request, and returns false if one is already pending. */
+        boolean requestWakeUps();
+    }
+
     /** The bit position of the owner number in a registered value. */
     public static final int OWNER_SHIFT = 48;
 
@@ -62,9 +69,7 @@ public final class Poller implements IoWaitStrategy {
     private final int epollFd;
     private boolean usesPpollFallback;
     private Source network;
-    private Source clients;
-    private IntSupplier pollQueues;
-    private BooleanSupplier requestWakeUps;
+    private Clients clients;
     private long waitEndNs;
     /** The registered value of the network descriptor that was last ready, or 0. */
     private long lastNetworkData;
@@ -97,21 +102,13 @@ public final class Poller implements IoWaitStrategy {
         network = source;
     }
 
-    /**
-     * Sets the handlers for the clients' descriptors, and for their queues in shared memory.
-     *
-     * @param pollQueues serves the queues, and returns the amount of work done
-     * @param requestWakeUps asks the clients to signal their next request; returns false if one is already pending
-     */
-    public void setClients(final Source source, final IntSupplier pollQueues, final BooleanSupplier requestWakeUps) {
+    public void setClients(final Clients source) {
         clients = source;
-        this.pollQueues = pollQueues;
-        this.requestWakeUps = requestWakeUps;
     }
 
     @Override
     public int poll(final long timeoutNs) {
-        final boolean sleeps = timeoutNs > 0 && requestWakeUps.getAsBoolean();
+        final boolean sleeps = timeoutNs > 0 && clients.requestWakeUps();
         final int ready = await(sleeps && wakeup.arm() ? timeoutNs : 0);
         // A spinning loop leaves the signal set, so that producers only read its cache line.
         if (sleeps) {
@@ -128,7 +125,7 @@ public final class Poller implements IoWaitStrategy {
                 wakeup.drain();
             }
         }
-        final int requests = pollQueues.getAsInt();
+        final int requests = clients.pollRequests();
         for (int i = 0; i < ready; i++) {
             final long data = Epoll.data(events, i);
             if (data >>> OWNER_SHIFT == NETWORK) {
@@ -168,6 +165,11 @@ public final class Poller implements IoWaitStrategy {
         // Wait in ppoll, because epoll_wait has only millisecond resolution and timers need more.
         final int ready = FileSyscalls.ppoll(epollPollFd, timeout.segment());
         return ready > 0 ? Epoll.epollWait(epollFd, events, MAX_EVENTS, 0) : ready;
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
     }
 
     @Override

@@ -4,8 +4,8 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
-import org.gatun.engine.runtime.queue.CommandQueue;
 import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.srp.state.LatencyHistogram;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.transport.RejectedSources;
@@ -24,8 +24,7 @@ public record EngineStatistics(StatisticsMap map) {
      */
     public void register(
             final RingCounters ring,
-            final IntSupplier sendQueueAvailable,
-            final CommandQueue commands,
+            final GroupLayer groups,
             final LatencyHistogram deliveries,
             final RingTransport transport,
             final FormationMonitor formation,
@@ -33,8 +32,8 @@ public record EngineStatistics(StatisticsMap map) {
         addRing(ring);
         u32("stats.srp.continuous_sendmsg_failures", transport::continuousSendFailures);
         map.add("stats.srp.firewall_enabled_or_nic_failure", () -> ConfigValue.ofU8(formation.fault() == null ? 0 : 1));
-        u32("stats.pg.msg_reserved", () -> 1 + commands.reserved());
-        u32("stats.pg.msg_queue_avail", sendQueueAvailable);
+        u32("stats.pg.msg_reserved", groups::reserved);
+        u32("stats.pg.msg_queue_avail", groups::available);
         u64("stats.engine.rx_dropped", transport::rxDropped);
         map.add(RejectedSources.KEY, () -> ConfigValue.ofString(transport.rejectedSources(System.nanoTime())));
         u64("stats.engine.tx_dropped", transport::txDropped);

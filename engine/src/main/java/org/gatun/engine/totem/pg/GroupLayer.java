@@ -5,49 +5,64 @@ import java.lang.foreign.MemorySegment;
 import java.util.Objects;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
-import org.gatun.engine.totem.Packet;
-import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingCorruptionError;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.SendQueue;
+import org.gatun.engine.totem.SendQueueLevel;
+import org.gatun.engine.totem.TotemGroupListener;
+import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.engine.totem.srp.SingleRing;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
+import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.natives.memory.SegmentView;
 
 /**
- * The Totem process group layer: packs and fragments outgoing messages.
- * Delivered packets are passed on to a {@link MessageUnpacker}. Confined to the ring thread.
+ * The Totem process group layer: packs the services' messages into the ring's frames, and unpacks the delivered ones. It
+ * is created before the ring and the services, and connected to them with {@link #bind}. Confined to the ring thread.
  *
- * <p>It is created before the ring, as the ring's listener, and then connected to it with {@link #bind}.
+ * <p>The ring's events may reach this layer late, but in order. A message belongs to the synchronisation if its sender is
+ * synchronising, whatever the ring has installed since. The ring sends only that queue, from its installation until
+ * {@link #applyCommands} reports the end. No ordinary message can therefore enter or block a synchronisation.
+ *
+ * <pre>
+ *  event                    the pending packet goes to  later messages go to
+ *  transitional change      the previous queue          the synchronisation queue
+ *  synchronisationComplete  the ordinary queue          the ordinary queue
+ * </pre>
  */
-public final class GroupLayer implements SendQueue, RingListener {
+public final class GroupLayer implements TotemGroupSender, RingListener {
     /** Maximum packing overhead per frame, in bytes, assumed when calculating queue capacity. */
     private static final int PACKING_OVERHEAD = 16;
 
     private final int localNodeId;
-    private final int netMtu;
-    private final PacketListener packets;
+    private final int packetMax;
     private final SegmentView[] groupHeaders = new SegmentView[GroupName.values().length];
     private final SegmentView headView = new SegmentView();
     private final SegmentView bodyView = new SegmentView();
     private final FragmentResendBuffer interrupted = new FragmentResendBuffer();
     private SingleRing ring;
+    private TotemGroupListener services;
     private MessagePacker packer;
-    private boolean synchronising = true;
-    private long largest;
+    private MessageUnpacker unpacker;
+    private SendQueueLevel level = SendQueueLevel.GOOD;
+    private int maxUnits;
+    private int reserved;
+
+    // The commands that wait for applyCommands, because the services may run inside a call of the ring.
+    private QuorumRule quorumRule;
+    private boolean endsSynchronisation;
+    private boolean requestsCallback;
 
     /**
      * Creates the layer.
      *
      * @param arena the arena that owns the group headers
      * @param netMtu the ring's frame size, see {@code TotemParameters.netMtu}
-     * @param packets receives the packets that the ring delivers
      */
-    public GroupLayer(final Arena arena, final int localNodeId, final int netMtu, final PacketListener packets) {
+    public GroupLayer(final Arena arena, final int localNodeId, final int netMtu) {
         this.localNodeId = localNodeId;
-        this.netMtu = netMtu;
-        this.packets = packets;
+        this.packetMax = netMtu - PacketFormat.HEADER_LENGTH;
         for (final GroupName name : GroupName.values()) {
             final SegmentView header = new SegmentView(arena.allocate(headerLength(name)));
             header.putShort(0, (short) 1);
@@ -63,55 +78,54 @@ public final class GroupLayer implements SendQueue, RingListener {
         return 4 + group.length();
     }
 
-    /**
-     * Checks that a message is small enough for other nodes to reassemble.
-     *
-     * @param length the total length of both parts, in bytes
-     * @throws IllegalArgumentException if the message is too long
-     */
-    public static void checkLength(final GroupName group, final int length) {
-        final int max = MessageReassemblyBuffer.MAX - headerLength(group);
-        if (length < 0 || length > max) {
-            throw new IllegalArgumentException("message too long: length=" + length + ", max=" + max);
-        }
-    }
-
-    /** Connects this layer to its ring. Must be called exactly once. */
-    public void bind(final SingleRing singleRing) {
+    /** Connects this layer. Call it once, before the ring starts. Invalid packets count as dropped messages. */
+    public void bind(final SingleRing singleRing, final TotemGroupListener listener, final RingCounters counters) {
         ring = singleRing;
+        services = listener;
         ring.sender().setPacketHandlers(interrupted, new PacketFragmenter());
-        packer = new MessagePacker(ring.sender(), netMtu - PacketFormat.HEADER_LENGTH);
-        largest = (long) (ring.sender().available() - 1) * bytesPerUnit();
-    }
-
-    @Override
-    public int bytesPerUnit() {
-        return netMtu - PacketFormat.HEADER_LENGTH - PACKING_OVERHEAD;
-    }
-
-    @Override
-    public long maximumBytes() {
-        return largest;
-    }
-
-    @Override
-    public int capacity() {
-        return ring.sender().queueCapacity();
-    }
-
-    @Override
-    public int freeUnits() {
-        return Math.max(0, ring.sender().available() - 1);
-    }
-
-    @Override
-    public boolean isSynchronising() {
-        return synchronising;
+        packer = new MessagePacker(ring.sender(), packetMax);
+        unpacker = new MessageUnpacker(listener, counters);
+        maxUnits = freeUnits();
     }
 
     @Override
     public int localNodeId() {
         return localNodeId;
+    }
+
+    @Override
+    public int reserve(final int bodyBytes) {
+        final int units = (bodyBytes + GroupName.SERVICES.length()) / (packetMax - PACKING_OVERHEAD) + 1;
+        if (units > freeUnits()) {
+            return units > maxUnits ? -1 : 0;
+        }
+        reserved += units;
+        return units;
+    }
+
+    @Override
+    public void release(final int units) {
+        reserved -= units;
+    }
+
+    /** Returns the reserved frames of the send queue, including the one that C corosync always keeps. */
+    public int reserved() {
+        return 1 + reserved;
+    }
+
+    /** Returns the frames of the send queue that are free or reserved. */
+    public int available() {
+        return packer.queue.available();
+    }
+
+    private int freeUnits() {
+        return Math.max(0, available() - reserved());
+    }
+
+    @Override
+    public SendQueueLevel queueLevel() {
+        level = level.at(100 - freeUnits() * 100 / ring.sender().queueCapacity());
+        return level;
     }
 
     @Override
@@ -124,24 +138,22 @@ public final class GroupLayer implements SendQueue, RingListener {
             final MemorySegment body,
             final long bodyOffset,
             final int bodyLength) {
-        checkLength(group, headLength + bodyLength);
         // Validate the arguments first, so that any later exception indicates corrupt ring state.
+        final int headerLength = headerLength(group);
+        final int length = headLength + bodyLength;
+        final int max = MessageReassemblyBuffer.MAX - headerLength;
+        if (length < 0 || length > max) {
+            throw new IllegalArgumentException("message too long: length=" + length + ", max=" + max);
+        }
         Objects.checkFromIndexSize(headOffset, headLength, head.byteSize());
         Objects.checkFromIndexSize(bodyOffset, bodyLength, body.byteSize());
         try {
-            final SegmentView groupHeader = groupHeaders[group.ordinal()];
-            final int headerLength = headerLength(group);
-            final int total = headerLength + headLength + bodyLength;
             ring.requestSend();
-            // C corosync's capacity estimate is too low when both parts are large, so also count packets exactly. The
-            // queue holds one more frame than it reports, for the packet pending in the packer.
-            final int available = ring.sender().available();
-            if ((total + packer.pendingLengths()) / bytesPerUnit() + 1 > available
-                    || packer.packetsFor(kind, headerLength, headLength, bodyLength) > available) {
+            if (packer.queue.isFull()) {
                 return false;
             }
-            packer.begin(kind, total);
-            packer.append(groupHeader, 0, headerLength, headLength + bodyLength == 0);
+            packer.begin(kind, headerLength + length);
+            packer.append(groupHeaders[group.ordinal()], 0, headerLength, length == 0);
             packer.append(headView.wrap(head), headOffset, headLength, bodyLength == 0);
             packer.append(bodyView.wrap(body), bodyOffset, bodyLength, true);
             packer.end();
@@ -153,12 +165,14 @@ public final class GroupLayer implements SendQueue, RingListener {
 
     @Override
     public void synchronisationComplete() {
-        ring.synchronisationComplete();
+        packer.queue = ring.sender().queue(false);
+        unpacker.onSynchronisation(false);
+        endsSynchronisation = true;
     }
 
     @Override
     public void requestTokenCallback() {
-        ring.requestTokenCallback();
+        requestsCallback = true;
     }
 
     @Override
@@ -168,7 +182,28 @@ public final class GroupLayer implements SendQueue, RingListener {
 
     @Override
     public void updateQuorumRule(final QuorumRule rule) {
-        ring.updateQuorumRule(rule);
+        quorumRule = rule;
+    }
+
+    /** Returns whether {@link #applyCommands} is due. */
+    public boolean hasCommands() {
+        return quorumRule != null || endsSynchronisation || requestsCallback;
+    }
+
+    /** Passes the services' commands to the ring. All events of the ring must have reached this layer. */
+    public void applyCommands() {
+        if (quorumRule != null) {
+            ring.updateQuorumRule(quorumRule);
+            quorumRule = null;
+        }
+        if (endsSynchronisation) {
+            endsSynchronisation = false;
+            ring.synchronisationComplete();
+        }
+        if (requestsCallback) {
+            requestsCallback = false;
+            ring.requestTokenCallback();
+        }
     }
 
     @Override
@@ -178,18 +213,17 @@ public final class GroupLayer implements SendQueue, RingListener {
 
     @Override
     public void onUnacknowledgedMessages() {
-        packets.onUnacknowledgedMessages();
+        services.onUnacknowledgedMessages();
     }
 
     @Override
     public void onTokenSent() {
-        packets.onTokenSent();
+        services.onTokenSent();
     }
 
     @Override
-    public void onSynchronisation(final boolean waiting) {
-        synchronising = waiting;
-        packets.onSynchronisation(waiting);
+    public void onSynchronisation() {
+        unpacker.onSynchronisation(true);
     }
 
     @Override
@@ -200,17 +234,18 @@ public final class GroupLayer implements SendQueue, RingListener {
             final int[] left,
             final int[] joined) {
         if (transitional) {
-            // The services may have answered a delivery since the visit began. The ring switches its queue next.
             packer.flush();
-            synchronising = true;
+            packer.queue = ring.sender().queue(true);
+            // The end of the previous ring's synchronisation must not end this one.
+            endsSynchronisation = false;
         } else {
             interrupted.onNewRing();
         }
-        packets.onConfigurationChange(transitional, ringId, members, left, joined);
+        unpacker.onConfigurationChange(transitional, ringId, members, left, joined);
     }
 
     @Override
-    public void onPacket(final Packet packet) {
-        packets.onPacket(packet);
+    public void onPacket(final PooledFrame packet) {
+        unpacker.onPacket(packet);
     }
 }

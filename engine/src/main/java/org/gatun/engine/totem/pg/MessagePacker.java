@@ -4,6 +4,8 @@ import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.ordering.McastSender;
+import org.gatun.engine.totem.srp.ordering.McastSender.SendQueue;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.natives.memory.SegmentView;
 
 /**
@@ -18,8 +20,10 @@ final class MessagePacker {
 
     private final McastSender sender;
     private final int packetMax;
-    private final SegmentView view = new SegmentView();
     private final int[] lengths;
+    /** The queue that gets the packets from now on, including the pending one. */
+    SendQueue queue;
+
     /** The pending packet, without its length fields, or {@code null}. */
     private PooledFrame frame;
 
@@ -34,9 +38,6 @@ final class MessagePacker {
     private int openPieceLength;
     private int nextFragment = 1;
     private int continuation;
-    private int planned;
-    private int plannedUsed;
-    private int plannedMax;
 
     /**
      * Creates a packer for a ring.
@@ -45,58 +46,9 @@ final class MessagePacker {
      */
     MessagePacker(final McastSender sender, final int packetMax) {
         this.sender = sender;
+        this.queue = sender.queue(true);
         this.packetMax = packetMax;
         this.lengths = new int[packetMax / CAPACITY_PER_PIECE];
-    }
-
-    /** Returns the bytes taken by the length fields of the pending pieces. */
-    int pendingLengths() {
-        return BYTES_OF_LENGTH * count;
-    }
-
-    /**
-     * Returns exactly how many packets {@link #append} will emit for a message of three blocks, given the pending data.
-     */
-    int packetsFor(final MessageKind kind, final int first, final int second, final int third) {
-        final boolean flushesPending = needsNewPacket(kind);
-        planned = flushesPending ? 1 : 0;
-        plannedUsed = flushesPending ? 0 : used;
-        plannedMax = packetMax - BYTES_OF_LENGTH * (flushesPending ? 1 : count + 1);
-        plan(first);
-        plan(second);
-        plan(third);
-        return planned;
-    }
-
-    private void plan(final int length) {
-        if (length == 0) {
-            return;
-        }
-        if (fitsUnfragmented(length, plannedUsed, plannedMax)) {
-            plannedUsed += length;
-            return;
-        }
-        final int rest = length - Math.min(length, plannedMax - plannedUsed);
-        planned++;
-        plannedUsed = 0;
-        plannedMax = packetMax - BYTES_OF_LENGTH;
-        if (fitsUnfragmented(length, 0, plannedMax)) {
-            plannedUsed = rest;
-        } else {
-            planned += (rest + plannedMax - 1) / plannedMax;
-        }
-    }
-
-    /**
-     * Returns whether a block of a message fits into the current packet. Like C corosync, tests the length of the whole
-     * block rather than its remainder, so the tail of a large block never shares a packet.
-     */
-    private static boolean fitsUnfragmented(final int length, final int filled, final int max) {
-        return length + filled < max - BYTES_OF_LENGTH;
-    }
-
-    private boolean needsNewPacket(final MessageKind kind) {
-        return kind == MessageKind.NEW_PACKET && count > 0 || count == lengths.length;
     }
 
     /**
@@ -104,7 +56,7 @@ final class MessagePacker {
      * ends with a complete message, so that this message starts a packet that is not a continuation.
      */
     void begin(final MessageKind kind, final int length) {
-        if (needsNewPacket(kind)) {
+        if (kind == MessageKind.NEW_PACKET && count > 0 || count == lengths.length) {
             emit(0);
         }
         remaining = length;
@@ -113,15 +65,13 @@ final class MessagePacker {
         safe |= messageIsSafe;
     }
 
-    /**
-     * Appends one block of the current message. {@code last} marks the final block. The caller must have checked that
-     * the send queue has capacity.
-     */
+    /** Appends one block of the current message. {@code last} marks the final block. */
     void append(final SegmentView s, final long offset, final int length, final boolean last) {
         int max = packetMax - BYTES_OF_LENGTH * (count + 1);
         int done = 0;
         while (done < length) {
-            if (fitsUnfragmented(length, used, max)) {
+            // Like C corosync, test the whole block, so that the tail of a large one never shares a packet.
+            if (length + used < max - BYTES_OF_LENGTH) {
                 put(s, offset + done, length - done);
                 nextFragment = 1;
                 return;
@@ -155,8 +105,11 @@ final class MessagePacker {
         if (frame == null) {
             frame = sender.claim(capacity);
             frame.setLength(frame.length() + PacketFormat.HEADER_LENGTH);
-        } else {
-            frame = sender.enlarge(frame, capacity);
+        } else if (McastMessage.LENGTH + capacity > frame.capacity()) {
+            final PooledFrame small = frame;
+            frame = sender.claim(capacity);
+            frame.append(small.view(), small.offset() + McastMessage.LENGTH, PacketFormat.HEADER_LENGTH + used);
+            small.free();
         }
     }
 
@@ -178,13 +131,9 @@ final class MessagePacker {
         }
     }
 
-    /**
-     * Queues the pending packet. The queue that was current when its messages were accepted always has capacity for it,
-     * and the synchronisation queue becomes current only after a call of this method. An ordinary message therefore never
-     * ends up there. A packet that is left over from a synchronisation may have to wait for the ordinary queue.
-     */
+    /** Queues the pending packet, if there is one. */
     void flush() {
-        if (count > 0 && !sender.isFull()) {
+        if (count > 0) {
             emit(0);
         }
     }
@@ -192,12 +141,13 @@ final class MessagePacker {
     /** Completes the pending packet and queues it. */
     private void emit(final int fragmented) {
         frame.prepend(BYTES_OF_LENGTH * count);
-        final long payload = frame.payloadOffset();
-        PacketFormat.writeHeader(view.wrap(frame.segment()), payload, fragmented, continuation, count);
+        final long payload = frame.offset() + McastMessage.LENGTH;
+        final SegmentView view = frame.view();
+        PacketFormat.writeHeader(view, payload, fragmented, continuation, count);
         for (int i = 0; i < count; i++) {
             view.putShort(payload + PacketFormat.HEADER_LENGTH + (long) BYTES_OF_LENGTH * i, (short) lengths[i]);
         }
-        sender.commit(frame, safe);
+        queue.add(frame, safe);
         frame = null;
         safe = messageIsSafe;
         continuation = fragmented;

@@ -1,10 +1,11 @@
 package org.gatun.engine.totem.pg;
 
 import org.gatun.engine.totem.GroupName;
-import org.gatun.engine.totem.Packet;
-import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupListener;
+import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.wire.Frame;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.natives.memory.SegmentView;
 
 /**
@@ -12,28 +13,27 @@ import org.gatun.natives.memory.SegmentView;
  * synchronisation and one for regular traffic. A packet's position in the total order determines its chain, so the end
  * of synchronisation must be reported before the next packet. Confined to the service thread.
  */
-public final class MessageUnpacker implements PacketListener {
+final class MessageUnpacker {
     private final TotemGroupListener listener;
-    private final GroupCounters counters;
+    private final RingCounters counters;
     private final GroupName[] groupNames = GroupName.values();
     private final AssemblyTable assemblies = new AssemblyTable();
     private int phase = 1;
     private int[] departed = {};
 
     // The packet that is being unpacked, and its originator.
-    private final SegmentView packet = new SegmentView();
+    private SegmentView packet;
     private long packetOffset;
     private boolean bigEndian;
     private int originator;
 
     /** Creates an unpacker that passes complete messages to a listener and counts the dropped ones. */
-    public MessageUnpacker(final TotemGroupListener listener, final GroupCounters counters) {
+    MessageUnpacker(final TotemGroupListener listener, final RingCounters counters) {
         this.listener = listener;
         this.counters = counters;
     }
 
-    @Override
-    public void onConfigurationChange(
+    void onConfigurationChange(
             final boolean transitional,
             final RingId ringId,
             final int[] members,
@@ -50,29 +50,17 @@ public final class MessageUnpacker implements PacketListener {
         listener.onConfigurationChange(transitional, ringId, members, left, joined);
     }
 
-    @Override
-    public void onSynchronisation(final boolean begins) {
+    void onSynchronisation(final boolean begins) {
         phase = begins ? 1 : 0;
     }
 
-    @Override
-    public void onUnacknowledgedMessages() {
-        listener.onUnacknowledgedMessages();
-    }
-
-    @Override
-    public void onTokenSent() {
-        listener.onTokenSent();
-    }
-
-    @Override
-    public void onPacket(final Packet next) {
-        packet.wrap(next.segment());
-        packetOffset = next.payloadOffset();
+    void onPacket(final Frame next) {
+        packet = next.view();
+        packetOffset = next.offset() + McastMessage.LENGTH;
         bigEndian = next.isBigEndian();
         originator = next.nodeId();
-        if (!PacketFormat.isValid(packet, packetOffset, next.payloadLength(), bigEndian)) {
-            counters.packetsDropped++;
+        if (!PacketFormat.isValid(packet, packetOffset, next.length() - McastMessage.LENGTH, bigEndian)) {
+            counters.rxMsgDropped++;
             return;
         }
         final int fragmented = PacketFormat.fragmented(packet, packetOffset);
@@ -96,7 +84,7 @@ public final class MessageUnpacker implements PacketListener {
         final boolean assemblesFirst = assembly.length > 0 || complete == 0;
         if (assemblesFirst) {
             if (!assembly.append(packet, packetOffset, 0, bigEndian)) {
-                counters.messagesTooLong++;
+                counters.rxMsgDropped++;
                 assembly.reset();
                 assembly.throwsAway = fragmented != 0;
                 return;
@@ -145,7 +133,7 @@ public final class MessageUnpacker implements PacketListener {
     private void deliverMessage(final SegmentView s, final long offset, final int length) {
         final int groups = length < 2 ? 0 : PacketFormat.getShort(s, offset, bigEndian);
         if (groups == 0 || 2 + 2 * groups > length) {
-            counters.packetsDropped++;
+            counters.rxMsgDropped++;
             return;
         }
         long body = offset + 2 + 2L * groups;
@@ -153,7 +141,7 @@ public final class MessageUnpacker implements PacketListener {
             body += PacketFormat.getShort(s, offset + 2 + 2L * i, bigEndian);
         }
         if (body - offset > length) {
-            counters.packetsDropped++;
+            counters.rxMsgDropped++;
             return;
         }
         for (final GroupName name : groupNames) {

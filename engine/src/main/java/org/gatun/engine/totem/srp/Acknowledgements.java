@@ -19,7 +19,7 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
  * <li>All of the sender's <em>witnesses</em> have acknowledged it, or a later one. They are its predecessors in the ring,
  * as many as it needs to be quorate without a quorum device. A node that has no quorum to lose needs none.
  * <li>The token has made a whole rotation since it was sent.
- * <li>A new ring is installed; see {@link org.gatun.engine.totem.PacketListener#onUnacknowledgedMessages}.
+ * <li>A new ring is installed; see {@link org.gatun.engine.totem.TotemGroupListener#onUnacknowledgedMessages}.
  * </ul>
  *
  * A skip acknowledges the number that it names, and witnesses often skip, because they own the preceding numbers.

@@ -117,7 +117,7 @@ public final class SingleRing implements TransportListener {
         }
         if (received.wrap(s, o, length).isValid()) {
             if (received.type() == TotemHeader.ORF_TOKEN) {
-                ring.options.beforeVisit().run();
+                ring.listener.beforeVisit();
             }
             onFrame(received, nowNs);
         } else if (ExitNotice.matches(s, o, length)) {
@@ -358,7 +358,9 @@ public final class SingleRing implements TransportListener {
     public void synchronisationComplete() {
         sender.synchronised();
         membership.onSynchronised();
-        ring.listener.onSynchronisation(false);
+        if (sender.hasBacklog()) {
+            tokenHandler.requestSend();
+        }
     }
 
     /**

@@ -476,7 +476,7 @@ final class TokenHandler implements OrfTokenSource {
         // token.
         if (ring.state() == RingState.OPERATIONAL && sender.isBacklogEmpty(token)) {
             receiveWindow.deliver();
-            ring.options.onEarlyDelivery().run();
+            ring.listener.onEarlyDelivery();
         }
         if (next == TokenState.PASSED) {
             lastToken.send();
@@ -587,7 +587,7 @@ final class TokenHandler implements OrfTokenSource {
             scheduleProbe(nowNs);
         }
         if (receiveWindow.highDelivered() != delivered) {
-            ring.options.onEarlyDelivery().run();
+            ring.listener.onEarlyDelivery();
         }
         ring.transport.flush();
     }

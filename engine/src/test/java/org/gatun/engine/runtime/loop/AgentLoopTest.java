@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.worker.Agent;
 import org.junit.jupiter.api.Test;
 
@@ -14,17 +15,12 @@ final class AgentLoopTest {
     private static final int SLEEPS = 20;
     private static final long SLEEP_NS = 11_000_000;
 
-    private final DutyCycleTracker tracker = new DutyCycleTracker();
+    private final DutyCycleTracker tracker = new DutyCycleTracker(new RingCounters());
     private final TimerAgent housekeeper = new TimerAgent();
     private final TimerAgent messagePath = new TimerAgent();
     private long nowNs;
     private final AgentLoop loop = new AgentLoop(
-            new VirtualTimeWaiter(),
-            () -> nowNs,
-            GatunSettings.Idle.BLOCK,
-            tracker::add,
-            List.of(housekeeper),
-            List.of(messagePath));
+            new VirtualTimeWaiter(), GatunSettings.Idle.BLOCK, tracker, messagePath, List.of(housekeeper));
 
     /** Counts its calls, does one unit of pending work in each, and has a periodic deadline. */
     private static final class TimerAgent implements Agent {
@@ -54,6 +50,11 @@ final class AgentLoopTest {
         public int poll(final long timeoutNs) {
             nowNs += timeoutNs;
             return 0;
+        }
+
+        @Override
+        public long nanoTime() {
+            return nowNs;
         }
 
         @Override
@@ -101,9 +102,8 @@ final class AgentLoopTest {
     void shouldExcludeSleepFromCycleTime() {
         final StoppingAgent agent = new StoppingAgent();
         try (Poller poller = new Poller()) {
-            poller.setClients((data, bits, timeNs) -> {}, () -> 0, () -> true);
-            agent.loop = new AgentLoop(
-                    poller, System::nanoTime, GatunSettings.Idle.BLOCK, tracker::add, List.of(), List.of(agent));
+            poller.setClients(new PollerTest.TestClients((data, bits, timeNs) -> {}));
+            agent.loop = new AgentLoop(poller, GatunSettings.Idle.BLOCK, tracker, agent, List.of());
             agent.loop.run();
         }
         // A busy machine may make some cycles slow, but not all of them.
@@ -131,12 +131,7 @@ final class AgentLoopTest {
             return 0;
         };
         final AgentLoop observed = new AgentLoop(
-                new VirtualTimeWaiter(),
-                () -> nowNs,
-                GatunSettings.Idle.BLOCK,
-                tracker::add,
-                List.of(observer),
-                List.of(messagePath));
+                new VirtualTimeWaiter(), GatunSettings.Idle.BLOCK, tracker, messagePath, List.of(observer));
         observed.runCycle(0);
         assertEquals(List.of(1), messagePathCalls);
     }

@@ -40,12 +40,12 @@ final class PollerTest {
     private final Poller poller = new Poller();
     private final int networkFd = register(Poller.NETWORK);
     private final int clientFd = register(Poller.CLIENTS);
-    private int requests;
+    private final TestClients owner = new TestClients((data, bits, nowNs) -> take((int) data, "clients"));
 
     @BeforeEach
     void setOwners() {
         poller.setNetwork((data, bits, nowNs) -> take(networkFd, "network"));
-        poller.setClients((data, bits, nowNs) -> take(clientFd, "clients"), this::serveRequests, () -> requests == 0);
+        poller.setClients(owner);
     }
 
     @AfterEach
@@ -80,7 +80,6 @@ final class PollerTest {
         assertEquals(0, poller.poll(0));
         seen.clear();
         poller.setNetwork((data, bits, nowNs) -> take((int) data, (int) data == networkFd ? "network" : "unknown"));
-        poller.setClients((data, bits, nowNs) -> take((int) data, "clients"), this::serveRequests, () -> requests == 0);
         final int[] clientFds = new int[clients];
         Arrays.setAll(clientFds, i -> register(Poller.CLIENTS));
         try {
@@ -95,7 +94,7 @@ final class PollerTest {
 
     @Test
     void shouldNotSleepWhileAClientQueueHasRequests() {
-        requests = 3;
+        owner.requests = 3;
         assertEquals(3, promptly(() -> poller.poll(LONG_NS)));
     }
 
@@ -167,10 +166,31 @@ final class PollerTest {
         return fd;
     }
 
-    private int serveRequests() {
-        final int served = requests;
-        requests = 0;
-        return served;
+    /** Clients whose queues hold a number of requests. */
+    static final class TestClients implements Poller.Clients {
+        private final Poller.Source sockets;
+        private int requests;
+
+        TestClients(final Poller.Source sockets) {
+            this.sockets = sockets;
+        }
+
+        @Override
+        public void onReady(final long data, final int events, final long nowNs) {
+            sockets.onReady(data, events, nowNs);
+        }
+
+        @Override
+        public int pollRequests() {
+            final int served = requests;
+            requests = 0;
+            return served;
+        }
+
+        @Override
+        public boolean requestWakeUps() {
+            return requests == 0;
+        }
     }
 
     private void take(final int fd, final String what) {

@@ -17,7 +17,6 @@ import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.gatun.engine.service.TestSession;
-import org.gatun.engine.worker.Agent;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.Marshal;
@@ -236,7 +235,7 @@ final class CfgServiceTest {
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
         one.manager().dispatcher().disconnected(CfgService.ID, session);
         assertEquals(CsError.ACCESS, reply(a, 1));
-        assertEquals(Agent.MAX_SLEEP_NS, one.manager().nextDeadlineNs(0));
+        assertEquals(Long.MAX_VALUE, one.manager().timers().nextDeadlineNs());
     }
 
     @Test

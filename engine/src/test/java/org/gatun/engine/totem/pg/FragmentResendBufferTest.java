@@ -37,7 +37,7 @@ final class FragmentResendBufferTest {
             node.packets.forEach(newMember::packet);
             assertMessages(sent, node.messages);
             assertMessages(sent.subList(deliveredBefore, sent.size()), newMember.messages);
-            assertEquals(0, newMember.counters.packetsDropped);
+            assertEquals(0, newMember.counters.rxMsgDropped);
         }
     }
 

@@ -60,7 +60,7 @@ final class GroupAllocationTest {
             allocated = threads.getCurrentThreadAllocatedBytes() - before;
         }
         assertEquals(0, allocated);
-        assertTrue(node.counters.packetsDropped > 0);
+        assertTrue(node.counters.rxMsgDropped > 0);
     }
 
     private static void sendAll(final SingleNodeRing node, final MemorySegment s, final int length) {

@@ -1,7 +1,7 @@
 package org.gatun.engine.totem.pg;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ final class MessageReassemblyBufferTest {
         assertEquals(1, node.messages.size());
         node.packet(captured(0, 3, 164));
         assertEquals(List.of(168, 4184), lengths());
-        assertEquals(0, node.counters.packetsDropped);
+        assertEquals(0, node.counters.rxMsgDropped);
     }
 
     @Test
@@ -66,7 +66,7 @@ final class MessageReassemblyBufferTest {
         node.unpacker.onPacket(new TestPacket(RecordingPacketReceiver.SENDER, s, true));
         assertEquals(List.of(32, 32, 32), lengths());
         node.packet(packet);
-        assertEquals(1, node.counters.packetsDropped);
+        assertEquals(1, node.counters.rxMsgDropped);
     }
 
     @Test
@@ -170,7 +170,7 @@ final class MessageReassemblyBufferTest {
             node.packet(RecordingPacketReceiver.packetOf(fragment + 1, fragment, piece));
             fragment++;
         }
-        assertEquals(1, node.counters.messagesTooLong);
+        assertEquals(1, node.counters.rxMsgDropped);
         node.packet(RecordingPacketReceiver.packetOf(0, fragment, piece));
         assertEquals(0, node.messages.size());
         node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(1)));
@@ -187,14 +187,14 @@ final class MessageReassemblyBufferTest {
         node.packet(RecordingPacketReceiver.packetOf(2, 1, Arrays.copyOfRange(names, cut, 2 * cut)));
         node.packet(RecordingPacketReceiver.packetOf(0, 2, Arrays.copyOfRange(names, 2 * cut, names.length)));
         assertEquals(0, node.messages.size());
-        assertEquals(1, node.counters.packetsDropped);
+        assertEquals(1, node.counters.rxMsgDropped);
     }
 
     @Test
     void shouldDropMessagesWithoutKnownGroup() {
         node.packet(RecordingPacketReceiver.packetOf(
                 0, 0, new byte[0], new byte[] {1}, new byte[] {0, 0}, new byte[] {1, 0, 9, 0, 'a'}));
-        assertEquals(4, node.counters.packetsDropped);
+        assertEquals(4, node.counters.rxMsgDropped);
         node.packet(RecordingPacketReceiver.packetOf(
                 0, 0, new byte[] {1, 0, 1, 0, 'b', 5}, new byte[] {1, 0, 2, 0, 'a', 'a'}));
         assertEquals(0, node.messages.size());
@@ -217,7 +217,7 @@ final class MessageReassemblyBufferTest {
             node.packet(Arrays.copyOf(packet, length));
         }
         node.packet(Arrays.copyOf(packet, packet.length + 1));
-        assertEquals(packet.length + 1, node.counters.packetsDropped);
+        assertEquals(packet.length + 1, node.counters.rxMsgDropped);
         assertEquals(0, node.messages.size());
     }
 
@@ -241,7 +241,10 @@ final class MessageReassemblyBufferTest {
             node.packet(RecordingPacketReceiver.packetOf(fragment, last, pieces.toArray(byte[][]::new)));
             last = fragment;
         }
-        assertTrue(node.counters.messagesTooLong == 0);
+        // The chain is intact, so a message after its end is delivered.
+        node.packet(RecordingPacketReceiver.packetOf(0, last, new byte[0], RecordingPacketReceiver.message(9)));
+        assertArrayEquals(new byte[] {9}, node.messages.getLast());
+        node.messages.clear();
     }
 
     private List<Integer> lengths() {

@@ -7,6 +7,7 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TestPacket;
 import org.gatun.engine.totem.TotemGroupListener;
+import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.natives.memory.SegmentView;
 
 /**
@@ -18,7 +19,7 @@ final class RecordingPacketReceiver implements TotemGroupListener {
 
     final List<byte[]> messages = new ArrayList<>();
     final List<GroupName> groups = new ArrayList<>();
-    final GroupCounters counters = new GroupCounters();
+    final RingCounters counters = new RingCounters();
     final MessageUnpacker unpacker = new MessageUnpacker(this, counters);
     boolean recording = true;
 

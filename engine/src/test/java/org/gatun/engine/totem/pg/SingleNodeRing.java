@@ -41,7 +41,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
     final List<byte[]> messages = new ArrayList<>();
 
     final List<GroupName> groups = new ArrayList<>();
-    final GroupCounters counters = new GroupCounters();
+    final RingCounters counters = new RingCounters();
     final GroupLayer layer;
     final SingleRing ring;
     boolean recording = true;
@@ -63,7 +63,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
     }
 
     SingleNodeRing(final int netMtu, final TotemParametersBuilder parameters) {
-        layer = new GroupLayer(arena, NODE, netMtu, new MessageUnpacker(this, counters));
+        layer = new GroupLayer(arena, NODE, netMtu);
         ring = new SingleRing(
                 parameters.with("token", 1000).withNetMtu(netMtu).build(NODE),
                 this,
@@ -71,8 +71,8 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
                 layer,
                 new RingCounters(),
                 new RingEventListener() {},
-                new RingOptions(arena, bound -> 0, _ -> 0, this, EXTENSIONS, null, () -> {}, () -> {}));
-        layer.bind(ring);
+                new RingOptions(arena, bound -> 0, _ -> 0, this, EXTENSIONS, null));
+        layer.bind(ring, this, counters);
     }
 
     /** Starts the ring and completes its first synchronisation. */
@@ -85,7 +85,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
         if (ring.state() != RingState.OPERATIONAL) {
             throw new AssertionError("no ring: state=" + ring.state());
         }
-        ring.synchronisationComplete();
+        completeSynchronisation();
         run(10);
         packets.clear();
         return this;
@@ -138,7 +138,12 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
         }
         run(10);
         packets.clear();
-        ring.synchronisationComplete();
+        completeSynchronisation();
+    }
+
+    void completeSynchronisation() {
+        layer.synchronisationComplete();
+        layer.applyCommands();
     }
 
     boolean send(final MemorySegment s, final int headLength, final int bodyLength) {

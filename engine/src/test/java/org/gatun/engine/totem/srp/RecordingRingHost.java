@@ -2,17 +2,17 @@ package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.model.TotemParametersBuilder;
-import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 
 /** The transport, store and application of node 1 in a test without other nodes. It records what the ring does. */
 final class RecordingRingHost extends StubRingHost implements RingListener {
@@ -44,9 +44,8 @@ final class RecordingRingHost extends StubRingHost implements RingListener {
     }
 
     @Override
-    public void onPacket(final Packet packet) {
-        deliveries.add(
-                packet.nodeId() + ":" + packet.segment().get(ValueLayout.JAVA_INT_UNALIGNED, packet.payloadOffset()));
+    public void onPacket(final PooledFrame packet) {
+        deliveries.add(packet.nodeId() + ":" + packet.getInt(McastMessage.LENGTH));
     }
 
     @Override
@@ -58,7 +57,7 @@ final class RecordingRingHost extends StubRingHost implements RingListener {
             final int[] joined) {}
 
     @Override
-    public void onSynchronisation(final boolean waiting) {}
+    public void onSynchronisation() {}
 
     @Override
     public void onTokenReceived() {}

@@ -8,7 +8,6 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.DaemonJvmExtension;
 import org.gatun.engine.config.model.TotemParametersBuilder;
-import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
@@ -114,7 +113,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
         for (int i = 0; i < MESSAGES_PER_VISIT; i++) {
             final PooledFrame own = ring.sender().claim(1000);
             own.setLength(McastMessage.LENGTH + 1000);
-            ring.sender().commit(own, false);
+            ring.sender().queue(false).add(own, false);
             token.seq++;
             McastMessage.write(view.wrap(frame, 0, McastMessage.LENGTH), TotemHeader.NOT_ENCAPSULATED, OTHER, 0);
             McastMessage.stamp(view, token.seq, 0, token.ringRep, token.ringSeq);
@@ -142,7 +141,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
     }
 
     @Override
-    public void onPacket(final Packet packet) {
+    public void onPacket(final PooledFrame packet) {
         delivered++;
     }
 
@@ -155,7 +154,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
             final int[] joined) {}
 
     @Override
-    public void onSynchronisation(final boolean waiting) {}
+    public void onSynchronisation() {}
 
     @Override
     public void onTokenReceived() {}

@@ -80,7 +80,7 @@ final class SingleRingTest {
         final PooledFrame frame = ring.sender().claim(Integer.BYTES);
         frame.putInt(McastMessage.LENGTH, value);
         frame.setLength(McastMessage.LENGTH + Integer.BYTES);
-        ring.sender().commit(frame, false);
+        ring.sender().queue(false).add(frame, false);
     }
 
     @Test

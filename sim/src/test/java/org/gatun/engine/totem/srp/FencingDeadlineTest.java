@@ -99,7 +99,7 @@ final class FencingDeadlineTest {
                 assertEquals(ms + 200 > node.parameters.consensus(), node.operational(1), "after " + ms + " ms");
             }
             node.holdsSynchronisation = false;
-            node.ring.synchronisationComplete();
+            node.completeSynchronisation();
             cluster.runUntil("the merge", timeoutMs(cluster), all -> node.operational(1, 2));
         }
     }
@@ -479,7 +479,7 @@ final class FencingDeadlineTest {
             assertTrue(hasExpired(node) && node.operational(1));
             node.holdsSynchronisation = false;
             node.ring.updateQuorumRule(QuorumRule.NONE);
-            node.ring.synchronisationComplete();
+            node.completeSynchronisation();
             cluster.runUntil("the merge", timeoutMs(cluster), all -> node.operational(1, 2));
         }
     }

@@ -285,7 +285,7 @@ final class LinkStateTest {
             cluster.run(100);
             assertTrue(node.takeEvents().contains("1:1"));
             assertEquals(List.of(), cluster.sent(0, TotemHeader.MCAST));
-            node.ring.synchronisationComplete();
+            node.completeSynchronisation();
             node.send(2);
             cluster.run(100);
             assertEquals(1, cluster.sent(0, TotemHeader.MCAST).size());

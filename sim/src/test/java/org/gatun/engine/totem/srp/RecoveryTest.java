@@ -298,7 +298,7 @@ final class RecoveryTest {
             };
             int sent = 0;
             for (int rotation = 0; rotation < 2000; rotation++) {
-                while (cluster.node(2).ring.sender().available() > 1
+                while (cluster.node(2).sendQueue().available() > 1
                         && cluster.node(2).send(sent)) {
                     sent++;
                 }
@@ -344,7 +344,7 @@ final class RecoveryTest {
             final ScriptedNode sender = cluster.node(2);
             int sent = 0;
             while (sender.events.size() < 1500) {
-                for (; sent < 1500 && sender.ring.sender().available() > 1; sent++) {
+                for (; sent < 1500 && sender.sendQueue().available() > 1; sent++) {
                     sender.sendBytes(ByteBuffer.allocate(3000)
                             .order(ByteOrder.LITTLE_ENDIAN)
                             .putInt(sent)
@@ -375,12 +375,12 @@ final class RecoveryTest {
             cluster.nodes.forEach(ScriptedNode::takeEvents);
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 2;
             for (final ScriptedNode sender : cluster.nodes) {
-                while (sender.ring.sender().available() > 0) {
+                while (sender.sendQueue().available() > 0) {
                     sender.sendBytes(new byte[3000]);
                 }
             }
             cluster.run(20_000);
-            assertEquals(0, cluster.node(1).ring.sender().available());
+            assertEquals(0, cluster.node(1).sendQueue().available());
             cluster.nodes.stream().skip(survivors).forEach(ScriptedNode::kill);
             cluster.loss = hop -> false;
             final int[] members = IntStream.rangeClosed(1, survivors).toArray();

@@ -91,7 +91,7 @@ final class SegmentedRetransmissionTest {
         cluster.form(1, 2, 3, 4);
         cluster.loss = hop -> hop.to().id % 2 == 1 && hop.bytes().length > 1000;
         int sent = 0;
-        while (sent < 300 && cluster.node(2).ring.sender().available() > 0) {
+        while (sent < 300 && cluster.node(2).sendQueue().available() > 0) {
             cluster.node(2).sendBytes(payloads[0]);
             sent++;
             cluster.run(1);

@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -304,17 +305,17 @@ final class TokenTest {
     }
 
     @Test
-    void shouldRejectClaimWhenQueueIsFull() {
+    void shouldStopClientsBeforeTheQueueIsFull() {
         try (ScriptedRing cluster = ring(0)) {
             final ScriptedNode node = cluster.node(2);
             final int capacity = node.ring.sender().queueCapacity();
             assertEquals(2974, capacity);
-            assertEquals(capacity - 2, node.ring.sender().available());
+            assertEquals(capacity - 2, node.sendQueue().available());
             assertTrue(node.send(new int[capacity - 1]));
-            assertTrue(node.ring.sender().isFull());
-            assertEquals(0, node.ring.sender().available());
+            assertFalse(node.sendQueue().isFull());
+            assertEquals(0, node.sendQueue().available());
             cluster.run(100);
-            assertEquals(capacity - 2, node.ring.sender().available());
+            assertEquals(capacity - 2, node.sendQueue().available());
         }
     }
 

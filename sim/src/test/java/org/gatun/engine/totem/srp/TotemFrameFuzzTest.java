@@ -144,7 +144,7 @@ final class TotemFrameFuzzTest {
 
     private void send(final ScriptedNode node) {
         while (toSend[node.id] > 0
-                && !node.layer.isSynchronising()
+                && !node.isSynchronising
                 && node.multicast(message, Integer.remainderUnsigned(toSend[node.id] * 0x9E3779B9, MESSAGE_MAX))) {
             toSend[node.id]--;
         }

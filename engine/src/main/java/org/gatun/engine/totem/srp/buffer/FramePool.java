@@ -5,9 +5,7 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.stream.IntStream;
-import org.gatun.engine.totem.Packet;
 import org.gatun.engine.totem.srp.wire.Frame;
-import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.natives.memory.SegmentView;
 
 /**
@@ -62,25 +60,19 @@ public final class FramePool {
         return length <= SMALL_SLOT ? Integer.MAX_VALUE : Math.max(0, LONG_FRAME_BUDGET - longFrames);
     }
 
-    /**
-     * Moves a frame to the slot size that {@link #allocate} chooses for {@code capacity} bytes, unless it has that size.
-     * Its length stays the same, and must not exceed the capacity.
-     *
-     * @return the frame to use from now on
-     */
-    public PooledFrame resize(final PooledFrame frame, final int capacity) {
-        if (frame.owner == slotClass(capacity)) {
+    /** Moves a frame to the smallest slot that holds it, and returns the frame to use from now on. */
+    public PooledFrame shrink(final PooledFrame frame) {
+        if (frame.owner == slotClass(frame.length())) {
             return frame;
         }
-        final PooledFrame copy = allocate(capacity);
-        copy.setLength(frame.length());
+        final PooledFrame copy = allocate(frame.length());
         frame.copyTo(copy, 0, frame.length());
         frame.free();
         return copy;
     }
 
-    /** A frame that occupies a slot of the pool. It must not be pointed at other bytes. A multicast is also a packet. */
-    public static final class PooledFrame extends Frame implements Packet {
+    /** A frame that occupies a slot of the pool. It must not be pointed at other bytes. */
+    public static final class PooledFrame extends Frame {
         private final SlotClass owner;
         /** The offset of the slot in its block, after the headroom. */
         private final long slotOffset;
@@ -108,24 +100,18 @@ public final class FramePool {
             setLength(length() + count);
         }
 
-        @Override
-        public long payloadOffset() {
-            return offset() + McastMessage.LENGTH;
+        /** Returns the bytes of the frame's slot, to which it can grow. */
+        public int capacity() {
+            return owner.slotSize;
         }
 
-        @Override
-        public int payloadLength() {
-            return length() - McastMessage.LENGTH;
-        }
-
-        @Override
+        /** Keeps the frame valid until one more call of {@link #free}. */
         public void retain() {
             check(references > 0, "a free frame is not retained");
             references++;
         }
 
         /** Gives up one reference. The last one returns the frame to the pool. */
-        @Override
         public void free() {
             check(references > 0, "a frame is freed once");
             if (--references == 0) {

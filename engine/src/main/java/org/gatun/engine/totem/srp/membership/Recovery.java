@@ -195,7 +195,7 @@ public final class Recovery {
         // All transitional members have the remaining messages, but the departed members may not.
         receiveWindow.deliver(oldRing.highSeq(), oldRing.highSeq(), null);
         receiveWindow.deliver(oldRing.highSeq(), oldRing.highSeq(), transMembers);
-        ring.listener.onSynchronisation(true);
+        ring.listener.onSynchronisation();
         ring.listener.onConfigurationChange(false, id, ring.newMembers().toArray(), new int[0], joined.toArray());
         receiveWindow.adoptRecoveryQueue();
         ring.trace.membershipFormed(id, ring.members().toArray(), joined.toArray(), left.toArray(), failed.toArray());

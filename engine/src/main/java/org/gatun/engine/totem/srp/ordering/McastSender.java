@@ -3,7 +3,6 @@ package org.gatun.engine.totem.srp.ordering;
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import java.util.ArrayDeque;
-import java.util.Queue;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.buffer.FramePool;
@@ -26,6 +25,12 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
  */
 public final class McastSender {
     private static final int SEND_BYTES = 4_194_304;
+
+    /**
+     * The hard limit of a send queue. Clients are stopped before {@link #SEND_BYTES}, where C corosync drops messages. The
+     * rest is for those that cannot be retried: the requests that are under way, and thousands of the services' own.
+     */
+    private static final int QUEUE_BYTES_MAX = 3 * SEND_BYTES;
     /**
      * Consecutive visits without new messages from other nodes after which they count as idle. A single such visit may
      * just mean that a reply is late.
@@ -43,8 +48,9 @@ public final class McastSender {
     private final ReceiveWindow receiveWindow;
     private final RecoveryFrames recoveryFrames;
     private final FrameSegmenter segmenter;
-    private final Queue<PooledFrame> newMessageQueue;
-    private final Queue<PooledFrame> newMessageQueueTrans;
+    private final SendQueue ordinary;
+    private final SendQueue synchronisation;
+    private final int netMtu;
     private final int capacity;
     private final CongestionController congestion;
     /** True during service synchronisation, when only the synchronisation queue is sent. */
@@ -87,10 +93,11 @@ public final class McastSender {
         this.receiveWindow = receiveWindow;
         this.recoveryFrames = receiveWindow.recoveryFrames;
         this.segmenter = segmenter;
-        this.congestion = new CongestionController(ring.parameters().netMtu(), ring.lossRecovery.estimator);
-        this.capacity = SEND_BYTES / ring.parameters().netMtu();
-        this.newMessageQueue = new ArrayDeque<>(capacity);
-        this.newMessageQueueTrans = new ArrayDeque<>(capacity);
+        this.netMtu = ring.parameters().netMtu();
+        this.congestion = new CongestionController(netMtu, ring.lossRecovery.estimator);
+        this.capacity = SEND_BYTES / netMtu;
+        this.ordinary = new SendQueue();
+        this.synchronisation = new SendQueue();
     }
 
     // ---- send queue, used by the group layer
@@ -109,58 +116,66 @@ public final class McastSender {
         return capacity;
     }
 
-    /**
-     * Returns how many more frames can be queued now. A synchronisation ignores the budget of the frame pool, which the
-     * ordinary messages that wait for it may have used up.
-     */
-    public int available() {
-        final int inQueue = Math.max(0, capacity - sendQueue().size() - 2);
-        return waitingTransAck
-                ? inQueue
-                : Math.min(
-                        inQueue, frames.remaining(slotLength(ring.parameters().netMtu())));
-    }
-
-    /** Returns whether {@link #commit} would fail. One frame still fits when none is {@link #available}. */
-    public boolean isFull() {
-        return sendQueue().size() >= capacity - 1;
+    /** Returns the queue that is sent during service synchronisation, or the one that is sent otherwise. */
+    public SendQueue queue(final boolean isSynchronisation) {
+        return isSynchronisation ? synchronisation : ordinary;
     }
 
     /**
-     * Returns a frame with an empty payload, for the caller to fill and {@link #commit}.
+     * Returns a frame with an empty payload, for the caller to fill and {@linkplain SendQueue#add queue}.
      *
-     * @param payloadCapacity the bytes that may be appended, up to the ring's frame size
+     * @param payloadCapacity the bytes that may be appended, up to the ring's frame size. If they exceed a small slot,
+     *     the frame holds a whole packet, so that a growing packet moves at most once.
      */
     public PooledFrame claim(final int payloadCapacity) {
-        final PooledFrame frame = frames.allocate(slotLength(payloadCapacity));
+        final boolean isSmall = McastMessage.LENGTH + payloadCapacity <= FramePool.SMALL_SLOT;
+        final PooledFrame frame = frames.allocate(McastMessage.LENGTH + (isSmall ? 0 : netMtu));
         frame.setLength(McastMessage.LENGTH);
         return frame;
     }
 
-    /** Returns a claimed frame, or a copy in its place, that can hold a longer payload. */
-    public PooledFrame enlarge(final PooledFrame frame, final int payloadCapacity) {
-        return frames.resize(frame, slotLength(payloadCapacity));
+    /** Frames that wait for their sequence numbers. */
+    public final class SendQueue {
+        private final ArrayDeque<PooledFrame> packets = new ArrayDeque<>(capacity);
+        private int size;
+        private int bytes;
+
+        /**
+         * Returns how many more frames clients may queue. A synchronisation ignores the budget of the frame pool, which
+         * the ordinary messages that wait for it may have used up.
+         */
+        public int available() {
+            final int inQueue = Math.max(0, capacity - size - 2);
+            return this == synchronisation
+                    ? inQueue
+                    : Math.min(inQueue, frames.remaining(McastMessage.LENGTH + netMtu));
+        }
+
+        /** Returns whether no further message may be started. One that has been started is always completed. */
+        public boolean isFull() {
+            return bytes >= QUEUE_BYTES_MAX;
+        }
+
+        /** Queues a claimed frame, and takes ownership. A safe one is delivered only once all members have it. */
+        public void add(final PooledFrame frame, final boolean isSafe) {
+            final int guarantee = isSafe ? McastMessage.SAFE : McastMessage.AGREED;
+            McastMessage.write(frame, TotemHeader.NOT_ENCAPSULATED, ring.myId, guarantee);
+            packets.addLast(frame);
+            size++;
+            bytes += Math.min(frame.capacity(), netMtu);
+            ring.counters.mcastTx++;
+        }
+
+        private PooledFrame remove() {
+            final PooledFrame frame = packets.removeFirst();
+            size--;
+            bytes -= Math.min(frame.capacity(), netMtu);
+            return frame;
+        }
     }
 
-    /** A frame that outgrows a small slot gets room for a whole packet, so that it moves at most once. */
-    private int slotLength(final int payloadCapacity) {
-        final int length = McastMessage.LENGTH + payloadCapacity;
-        return length <= FramePool.SMALL_SLOT
-                ? length
-                : McastMessage.LENGTH + ring.parameters().netMtu();
-    }
-
-    /** Queues a claimed frame, and takes ownership. A safe one is delivered only once all members have received it. */
-    public void commit(final PooledFrame frame, final boolean isSafe) {
-        check(!isFull(), "the send queue is bounded");
-        final int guarantee = isSafe ? McastMessage.SAFE : McastMessage.AGREED;
-        McastMessage.write(frame, TotemHeader.NOT_ENCAPSULATED, ring.myId, guarantee);
-        sendQueue().add(frame);
-        ring.counters.mcastTx++;
-    }
-
-    private Queue<PooledFrame> sendQueue() {
-        return waitingTransAck ? newMessageQueueTrans : newMessageQueue;
+    private SendQueue sendQueue() {
+        return queue(waitingTransAck);
     }
 
     public void synchronising() {
@@ -210,7 +225,7 @@ public final class McastSender {
             allowed = window;
         }
         cbl = switch (ring.state()) {
-            case OPERATIONAL -> sendQueue().size();
+            case OPERATIONAL -> sendQueue().size;
             case RECOVERY -> recoveryFrames.remaining();
             default -> 0;
         };
@@ -231,7 +246,7 @@ public final class McastSender {
      */
     public int serveRetransmitList(final OrfToken token, final int allowed, final boolean stalled) {
         recoveryFrames.flushed();
-        final int queued = ring.state() == RingState.OPERATIONAL ? sendQueue().size() : 0;
+        final int queued = ring.state() == RingState.OPERATIONAL ? sendQueue().size : 0;
         final boolean isLightSender = queued > 0 && queued <= ring.parameters().maxMessages();
         final int limit = congestion.retransmitLimit(allowed, queued);
         int served = stalled && limit > 0 && !ring.hasCTiming() && serveInSegments(token) ? 1 : 0;
@@ -415,18 +430,19 @@ public final class McastSender {
 
     /** Returns whether anything waits to be sent. */
     public boolean hasBacklog() {
-        return !sendQueue().isEmpty() || nextRestartLength() > 0;
+        return sendQueue().size > 0 || nextRestartLength() > 0;
     }
 
     /** Returns whether more than one packet waits to be sent, or the services are synchronising. */
     public boolean isBusy() {
-        return waitingTransAck || sendQueue().size() > 1;
+        return waitingTransAck || sendQueue().size > 1;
     }
 
     /** Returns an estimate of the sequence numbers that the queued packets need. */
     public int queuedFrames() {
-        final int length = sendQueue().isEmpty() ? 0 : sendQueue().element().length();
-        return sendQueue().size() + Math.max(0, length - McastMessage.LENGTH - 1) / maxPartLength(length);
+        final int length =
+                sendQueue().size == 0 ? 0 : sendQueue().packets.getFirst().length();
+        return sendQueue().size + Math.max(0, length - McastMessage.LENGTH - 1) / maxPartLength(length);
     }
 
     /**
@@ -448,7 +464,6 @@ public final class McastSender {
      * frame pool or the sort queue: C corosync keeps 64 KiB for each frame, and cannot recover half a window.
      */
     private int maxPartLength(final int packetLength) {
-        final int netMtu = ring.parameters().netMtu();
         final int frameLength = Math.max(MIN_SPLIT_LENGTH, ring.network.maxUnfragmentedLength());
         final int retained = receiveWindow.aru() - receiveWindow.lastReleased();
         final boolean splits = splitter != null
@@ -461,17 +476,15 @@ public final class McastSender {
     }
 
     private int nextRestartLength() {
-        return waitingTransAck || restart == null
-                ? 0
-                : restart.nextLength(maxPartLength(ring.parameters().netMtu()));
+        return waitingTransAck || restart == null ? 0 : restart.nextLength(maxPartLength(netMtu));
     }
 
     private PooledFrame nextNewMessage() {
-        final Queue<PooledFrame> queue = sendQueue();
-        if (queue.isEmpty()) {
+        final SendQueue queue = sendQueue();
+        if (queue.size == 0) {
             return null;
         }
-        final int length = queue.element().length();
+        final int length = queue.packets.getFirst().length();
         final int maxLength = maxPartLength(length);
         final PooledFrame frame;
         if (isSplitting() || length - McastMessage.LENGTH > maxLength) {
@@ -495,8 +508,8 @@ public final class McastSender {
      * Builds a frame from the next part of the first queued packet, and dequeues the packet with its last part. Without
      * recent loss a packet is sent within one visit, so that splitting does not delay it.
      */
-    private PooledFrame nextPart(final Queue<PooledFrame> queue, final int maxFrameLength) {
-        final Frame packet = queue.element();
+    private PooledFrame nextPart(final SendQueue queue, final int maxFrameLength) {
+        final Frame packet = queue.packets.getFirst();
         if (!prepaid) {
             final boolean whole = !splitter.isInProgress() && !congestion.hasRecentLoss();
             if (!congestion.tryConsume(whole ? packet.length() : maxFrameLength)) {
@@ -568,7 +581,7 @@ public final class McastSender {
      * {@link #sendMessages}.
      */
     public boolean isBacklogEmpty(final OrfToken token) {
-        return token.backlog == pbl && sendQueue().isEmpty();
+        return token.backlog == pbl && sendQueue().size == 0;
     }
 
     /** Returns whether new messages were sent during the last token visit. */

@@ -192,7 +192,7 @@ final class RecoveryFrames {
         keepHeader(seq, frame, oldSeq);
         inner.copyTo(frame, 0, inner.length());
         frame.setLength(inner.length());
-        old.put(oldSeq, frames.resize(frame, frame.length()));
+        old.put(oldSeq, frames.shrink(frame));
         oldRing.raiseHighSeq(oldSeq);
     }
 

@@ -19,9 +19,6 @@ import org.gatun.engine.totem.TransportControl;
  * @param network the management side of the transport
  * @param capabilities the extensions that this node offers. With none, its frames are those of C corosync.
  * @param exitNotice the notice that will be sent when this engine has exited, or {@code null} if none will be
- * @param onEarlyDelivery called when messages have been delivered before the ring's slower network sends, so that
- *     clients can be woken early
- * @param beforeVisit called before a token is processed, so that its visit sends the messages that are pending
  */
 public record RingOptions(
         Arena arena,
@@ -29,6 +26,4 @@ public record RingOptions(
         LongToIntFunction firstSeq,
         TransportControl network,
         Set<ProtocolExtension> capabilities,
-        ExitNotice exitNotice,
-        Runnable onEarlyDelivery,
-        Runnable beforeVisit) {}
+        ExitNotice exitNotice) {}

@@ -39,6 +39,11 @@ public class Frame {
         return wrap(outer.segment(), outer.offset + field, outer.length - field);
     }
 
+    /** Returns the view of {@link #segment}, which the caller must not point at other bytes. */
+    public final SegmentView view() {
+        return view;
+    }
+
     public final MemorySegment segment() {
         return view.segment();
     }

@@ -79,12 +79,12 @@ final class FramePoolTest {
     }
 
     @Test
-    void shouldMoveToASmallSlotWhenResized() {
+    void shouldMoveToASmallSlotWhenShrunk() {
         final FramePool store = new FramePool(Arena.ofAuto());
         final PooledFrame large = store.allocate(60_000);
         large.segment().asSlice(large.offset(), 1536).fill((byte) 7);
         large.setLength(1536);
-        final PooledFrame small = store.resize(large, 1536);
+        final PooledFrame small = store.shrink(large);
         assertNotEquals(large, small);
         assertEquals(1536, small.length());
         assertEquals(
@@ -93,7 +93,7 @@ final class FramePoolTest {
                         .asSlice(small.offset(), 1536)
                         .mismatch(Arena.ofAuto().allocate(1536).fill((byte) 7)));
         assertEquals(large, store.allocate(60_000), "the large slot is free again");
-        assertEquals(small, store.resize(small, 1536));
+        assertEquals(small, store.shrink(small));
     }
 
     @ParameterizedTest
