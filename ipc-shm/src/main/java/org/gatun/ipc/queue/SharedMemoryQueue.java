@@ -32,6 +32,8 @@ public final class SharedMemoryQueue {
     private final MappedFile dataFile;
     private final SegmentView header;
     private final SegmentView data;
+    private final SegmentView headView = new SegmentView();
+    private final SegmentView bodyView = new SegmentView();
     private final int words;
     /** The position of this end in words. In an in-process queue, it is the writer's. */
     private int position;
@@ -155,9 +157,9 @@ public final class SharedMemoryQueue {
         if (payload < 0) {
             return (int) payload;
         }
-        MemorySegment.copy(head, headOffset, data.segment(), payload, headLength);
+        data.putBytes(payload, headView.wrap(head), headOffset, headLength);
         if (bodyLength > 0) {
-            MemorySegment.copy(body, bodyOffset, data.segment(), payload + headLength, bodyLength);
+            data.putBytes(payload + headLength, bodyView.wrap(body), bodyOffset, bodyLength);
         }
         commit(headLength + bodyLength);
         return 0;
@@ -291,6 +293,11 @@ public final class SharedMemoryQueue {
             reclaim(length);
         }
         return length;
+    }
+
+    /** Copies the payload of the peeked chunk to the start of a buffer. */
+    public void copyPayload(final SegmentView to, final int length) {
+        to.putBytes(0, data, payloadOffset(), length);
     }
 
     /** Makes the peeked chunk available again by posting the semaphore. */

@@ -205,7 +205,7 @@ public abstract class IpcConnection implements ClientSession {
         queuedSinceEmpty++;
         if (!inQueueing) {
             inQueueing = true;
-            server.queueing.add(this);
+            server.defer(server.queueing, this);
         }
     }
 
@@ -278,7 +278,7 @@ public abstract class IpcConnection implements ClientSession {
         if (!closed) {
             closed = true;
             overflow.clear();
-            server.closing.add(this);
+            server.defer(server.closing, this);
         }
     }
 
@@ -336,7 +336,7 @@ public abstract class IpcConnection implements ClientSession {
     final void markReady() {
         if (!inReady && !closed) {
             inReady = true;
-            server.ready.add(this);
+            server.defer(server.ready, this);
         }
     }
 

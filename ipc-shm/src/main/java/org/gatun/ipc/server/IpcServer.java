@@ -16,6 +16,7 @@ import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.Sockets;
+import org.gatun.natives.memory.SegmentView;
 
 /**
  * The server side of libqb IPC: the services' listening sockets, their connections, and the overflow queues of slow
@@ -59,13 +60,11 @@ public final class IpcServer implements AutoCloseable {
     // Buffers that all connections share.
     final CredentialsReceiver receiver = new CredentialsReceiver();
     final MemorySegment handshakeBuffer = Arena.ofAuto().allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
-    final MemorySegment requestCopy = Arena.ofAuto().allocate(Handshake.MAX_MESSAGE_SIZE, 8);
+    final SegmentView requestCopy = new SegmentView(Arena.ofAuto().allocate(Handshake.MAX_MESSAGE_SIZE, 8));
     final MemorySegment zeros = Arena.ofAuto().allocate(WAKE_BYTES);
     final MemorySegment wakeBytes = Arena.ofAuto().allocate(WAKE_BYTES);
 
     int activeConnections;
-    /** The number of the current duty cycle, which {@link #doWork} increments. */
-    long cycle;
 
     private final List<IpcService> services = new ArrayList<>();
     private final List<IpcService> paused = new ArrayList<>();
@@ -75,6 +74,9 @@ public final class IpcServer implements AutoCloseable {
     private long resumeNs;
     /** The connections that have asked to be served since the last {@link #doWork}. */
     private int servedInCycle;
+
+    /** If false, nothing but wake-ups can be due before {@link #nextSlowTickNs}. */
+    private boolean hasDeferredWork;
 
     /**
      * @param epollFd the owner's epoll descriptor, which must outlive the server
@@ -178,15 +180,28 @@ public final class IpcServer implements AutoCloseable {
      */
     public int doWork(final long nowNs) {
         budget.reset();
-        int done = serveReady();
-        done += flushOverflowQueues();
-        done += wakePending();
-        cycle++;
-        done += finishClosing();
-        done += doHousekeeping(nowNs);
+        int done = wakes.isEmpty() ? 0 : wakePending();
+        if (hasDeferredWork || nextSlowTickNs - nowNs <= 0) {
+            done += serveReady() + flushOverflowQueues() + wakePending() + finishClosing() + doHousekeeping(nowNs);
+            hasDeferredWork = isDue(nowNs) || !queueing.isEmpty() || !paused.isEmpty();
+        }
         budget.reset();
         servedInCycle = 0;
         return done;
+    }
+
+    /** Adds a connection to {@link #ready}, {@link #queueing} or {@link #closing}. */
+    void defer(final ArrayDeque<IpcConnection> work, final IpcConnection connection) {
+        work.addLast(connection);
+        hasDeferredWork = true;
+    }
+
+    private boolean isDue(final long nowNs) {
+        return !ready.isEmpty()
+                || !closing.isEmpty()
+                || !toRefresh.isEmpty()
+                || eventMemory.hasSurplus()
+                || handshakes.isOverdue(nowNs);
     }
 
     /** Returns whether a connection may be served now. The first of a duty cycle may, without a look at the clock. */
@@ -208,22 +223,14 @@ public final class IpcServer implements AutoCloseable {
      * @return {@code nowNs} if work is pending, or {@link Long#MAX_VALUE} if nothing is scheduled
      */
     public long nextDeadlineNs(final long nowNs) {
-        if (!ready.isEmpty()
-                || !wakes.isEmpty()
-                || !closing.isEmpty()
-                || !toRefresh.isEmpty()
-                || eventMemory.hasSurplus()
-                || handshakes.isOverdue(nowNs)) {
+        if (!wakes.isEmpty() || hasDeferredWork && isDue(nowNs)) {
             return nowNs;
         }
-        if (!queueing.isEmpty()) {
+        if (hasDeferredWork) {
             // Clients do not signal that they have freed queue space, so poll.
-            return nowNs + QUEUE_POLL_NS;
+            return queueing.isEmpty() ? resumeNs : nowNs + QUEUE_POLL_NS;
         }
-        if (!paused.isEmpty()) {
-            return resumeNs;
-        }
-        return handshakes.size() == 0 && activeConnections == 0 ? Long.MAX_VALUE : nextSlowTickNs;
+        return activeConnections == 0 && handshakes.size() == 0 ? Long.MAX_VALUE : nextSlowTickNs;
     }
 
     private int serveReady() {
@@ -265,8 +272,8 @@ public final class IpcServer implements AutoCloseable {
 
     private int wakePending() {
         int done = 0;
-        for (int left = wakes.size(); left > 0 && mayDoMore(done); left--) {
-            wakes.remove().wake();
+        while (!wakes.isEmpty() && mayDoMore(done)) {
+            wakes.pollFirst().wake();
             done++;
         }
         return done;
@@ -295,7 +302,7 @@ public final class IpcServer implements AutoCloseable {
             toRefresh.remove().refresh();
             done++;
         }
-        if (nextSlowTickNs - nowNs < 0) {
+        if (nextSlowTickNs - nowNs <= 0) {
             nextSlowTickNs = nowNs + SLOW_TICK_NS;
             if (toRefresh.isEmpty()) {
                 for (final IpcService service : services) {
@@ -349,6 +356,7 @@ public final class IpcServer implements AutoCloseable {
 
     void paused(final IpcService service, final long nowNs) {
         paused.add(service);
+        hasDeferredWork = true;
         resumeNs = nowNs + PAUSE_NS;
     }
 

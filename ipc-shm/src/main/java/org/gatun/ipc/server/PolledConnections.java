@@ -1,7 +1,6 @@
 package org.gatun.ipc.server;
 
 import java.util.ArrayList;
-import java.util.List;
 
 /**
  * The connections with on-demand wake-ups whose request queues the server polls. Every other such connection has a
@@ -11,7 +10,7 @@ final class PolledConnections {
     /** Bounds the cost of a poll. Further clients take turns, at one system call per turn. */
     private static final int CAPACITY = 16;
 
-    private final List<ShmConnection> connections = new ArrayList<>();
+    private final ArrayList<ShmConnection> connections = new ArrayList<>();
 
     /** Starts polling a connection that has sent a wake-up, instead of the oldest one if the set is full. */
     void add(final ShmConnection connection) {

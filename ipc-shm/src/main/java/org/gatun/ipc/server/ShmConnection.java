@@ -17,15 +17,13 @@ import org.gatun.natives.linux.Sockets;
  * request and each event.
  *
  * <p>The socket is edge-triggered. The queue holds the request count, so wake-up bytes are drained in batches, only
- * often enough to keep the socket from filling up. The wake-up bytes for a duty cycle's events are sent together at the
- * end of the cycle.
+ * often enough to keep the socket from filling up. The wake-up bytes for a batch of events are sent together; see
+ * {@link IpcServer#wakeClients}.
  *
  * <p>With on-demand wake-ups, each side sends a byte only if the other has requested one in the queue's header. A byte
  * from the client makes the server poll the request queue, until it requests the next.
  */
 final class ShmConnection extends IpcConnection {
-    /** The highest number of events per duty cycle that counts as light traffic. */
-    private static final int LIGHT_TRAFFIC_EVENTS = 3;
 
     private static final int EPOLL_EVENTS = LinuxAbi.EPOLLIN | LinuxAbi.EPOLLRDHUP | LinuxAbi.EPOLLET;
     private static final int HANG_UP_EVENTS = LinuxAbi.EPOLLHUP | LinuxAbi.EPOLLRDHUP | LinuxAbi.EPOLLERR;
@@ -45,9 +43,6 @@ final class ShmConnection extends IpcConnection {
     private int servedBytes;
     private int pendingWakeUps;
     private boolean inWake;
-    private long cycle;
-    private int eventsInCycle;
-    private int eventsInPreviousCycle;
     private boolean backPressured;
 
     /** Creates the queues and writes the connection response. */
@@ -137,9 +132,9 @@ final class ShmConnection extends IpcConnection {
             drop("request too long: length=" + length);
         } else {
             // Copy the request, because the client could modify it in shared memory while it is validated and handled.
-            MemorySegment.copy(requests.data(), requests.payloadOffset(), server.requestCopy, 0, length);
+            requests.copyPayload(server.requestCopy, length);
             requests.reclaim(length);
-            dispatch(server.requestCopy, 0, length);
+            dispatch(server.requestCopy.segment(), 0, length);
             servedBytes += onDemandWakeUps ? 0 : 1;
         }
         return true;
@@ -198,41 +193,17 @@ final class ShmConnection extends IpcConnection {
             return -LinuxAbi.EMSGSIZE;
         }
         final int rc = events.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
-        if (rc == 0) {
-            final boolean immediately = shouldWakeImmediately();
-            if (!onDemandWakeUps || events.takeWakeUpRequest()) {
-                addWakeUp(immediately);
+        if (rc == 0 && (!onDemandWakeUps || events.takeWakeUpRequest())) {
+            pendingWakeUps++;
+            if (!inWake && !backPressured) {
+                inWake = true;
+                server.wakes.addLast(this);
             }
         }
         return rc;
     }
 
-    private void addWakeUp(final boolean immediately) {
-        pendingWakeUps++;
-        if (immediately && !backPressured) {
-            sendWakeUps();
-        } else if (!inWake && !backPressured) {
-            inWake = true;
-            server.wakes.add(this);
-        }
-    }
-
-    /**
-     * Counts an event and returns whether it is the first of this duty cycle after a cycle with light traffic, as in a
-     * request-reply exchange. Such a client is woken immediately, so that it can reply while the engine is still
-     * working. Under heavy traffic, wake-ups are batched.
-     */
-    private boolean shouldWakeImmediately() {
-        final long now = server.cycle;
-        if (cycle != now) {
-            eventsInPreviousCycle = cycle + 1 == now ? eventsInCycle : 0;
-            cycle = now;
-            eventsInCycle = 0;
-        }
-        return ++eventsInCycle == 1 && eventsInPreviousCycle <= LIGHT_TRAFFIC_EVENTS;
-    }
-
-    /** Sends the pending wake-up bytes at the end of a duty cycle. */
+    /** Sends the pending wake-up bytes. */
     void wake() {
         inWake = false;
         if (isOpen() && pendingWakeUps > 0 && !backPressured) {

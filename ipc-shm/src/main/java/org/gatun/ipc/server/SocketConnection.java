@@ -79,7 +79,7 @@ final class SocketConnection extends IpcConnection {
 
     @Override
     boolean serveRequest() {
-        final int length = server.receiver.receive(requestSocket.fd(), server.requestCopy, maxMessageSize);
+        final int length = server.receiver.receive(requestSocket.fd(), server.requestCopy.segment(), maxMessageSize);
         if (length < 0) {
             // ECONNREFUSED refers to an earlier response that could not be delivered; the hang-up follows.
             mayHaveRequests &= length != -LinuxAbi.EAGAIN;
@@ -87,7 +87,7 @@ final class SocketConnection extends IpcConnection {
         }
         if (server.receiver.isSentBy(uid())) {
             control.received(SocketTransportControlFile.REQUESTS);
-            dispatch(server.requestCopy, 0, length);
+            dispatch(server.requestCopy.segment(), 0, length);
         } else {
             statistics().recvRetries++;
         }
