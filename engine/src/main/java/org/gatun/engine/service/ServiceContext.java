@@ -2,7 +2,6 @@ package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.function.ObjIntConsumer;
 import org.gatun.engine.config.cmap.CmapCounter;
 import org.gatun.engine.config.cmap.ConfigMap;
@@ -25,7 +24,7 @@ public final class ServiceContext {
 
     final Service service;
     /** Indexed by function number. */
-    final List<ExecFunction> functions = new ArrayList<>();
+    final ArrayList<ExecFunction> functions = new ArrayList<>();
 
     private final ServiceManager manager;
     private ClientRequestType[] requests = {};

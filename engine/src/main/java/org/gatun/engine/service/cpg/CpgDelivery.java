@@ -25,7 +25,10 @@ final class CpgDelivery {
     private final DeliveryLatencySampler times;
     private final RateLimiter wrongLength = new RateLimiter();
     private final RateLimiter unknownSender = new RateLimiter();
-    private final MessageWriter head = new MessageWriter();
+
+    // Each event overwrites the same fields, so their padding is cleared only once.
+    private final MessageWriter whole = new MessageWriter().begin(CpgMessages.DELIVER_DATA);
+    private final MessageWriter partial = new MessageWriter().begin(CpgMessages.PARTIAL_DELIVER_DATA);
 
     CpgDelivery(
             final ServiceContext context,
@@ -88,11 +91,10 @@ final class CpgDelivery {
         final CpgGroup group = groups.find(message, CpgExecMessages.GROUP);
         count(group, length, maxLength, true);
         if (isDeliverable(group, nodeId, length, maxLength)) {
-            head.begin(CpgMessages.DELIVER_DATA)
-                    .putInt(CpgMessages.DELIVER_MESSAGE_LENGTH, length)
+            whole.putInt(CpgMessages.DELIVER_MESSAGE_LENGTH, length)
                     .putInt(CpgMessages.DELIVER_NODE_ID, nodeId)
                     .putInt(CpgMessages.DELIVER_PID, message.getInt(CpgExecMessages.MULTICAST_PID));
-            send(group, nodeId, CpgMessages.DELIVER_EVENT, message, CpgExecMessages.MULTICAST_DATA, length);
+            send(whole, group, nodeId, CpgMessages.DELIVER_EVENT, message, CpgExecMessages.MULTICAST_DATA, length);
         }
     }
 
@@ -102,13 +104,19 @@ final class CpgDelivery {
         final CpgGroup group = groups.find(message, CpgExecMessages.GROUP);
         count(group, length, maxLength, message.getInt(CpgExecMessages.PARTIAL_TYPE) == CpgMessages.PARTIAL_LAST);
         if (isDeliverable(group, nodeId, length, maxLength)) {
-            head.begin(CpgMessages.PARTIAL_DELIVER_DATA)
-                    .putInt(CpgMessages.PARTIAL_DELIVER_MESSAGE_LENGTH, message.getInt(CpgExecMessages.MESSAGE_LENGTH))
+            partial.putInt(CpgMessages.PARTIAL_DELIVER_MESSAGE_LENGTH, message.getInt(CpgExecMessages.MESSAGE_LENGTH))
                     .putInt(CpgMessages.PARTIAL_DELIVER_FRAGMENT_LENGTH, length)
                     .putInt(CpgMessages.PARTIAL_DELIVER_NODE_ID, nodeId)
                     .putInt(CpgMessages.PARTIAL_DELIVER_PID, message.getInt(CpgExecMessages.PARTIAL_PID))
                     .putInt(CpgMessages.PARTIAL_DELIVER_TYPE, message.getInt(CpgExecMessages.PARTIAL_TYPE));
-            send(group, nodeId, CpgMessages.PARTIAL_DELIVER_EVENT, message, CpgExecMessages.PARTIAL_DATA, length);
+            send(
+                    partial,
+                    group,
+                    nodeId,
+                    CpgMessages.PARTIAL_DELIVER_EVENT,
+                    message,
+                    CpgExecMessages.PARTIAL_DATA,
+                    length);
         }
     }
 
@@ -118,8 +126,9 @@ final class CpgDelivery {
         }
     }
 
-    /** Completes {@link #head}, and sends it with the data of the message to the group's local clients. */
+    /** Completes the head of an event, and sends it with the data of the message to the group's local clients. */
     private void send(
+            final MessageWriter head,
             final CpgGroup group,
             final int nodeId,
             final int id,

@@ -50,8 +50,17 @@ final class CpgEventGate {
             final int length) {
         if (!connection.isHeld) {
             connection.session.event(head.segment(), 0, head.length(), body, offset, length);
-            return;
+        } else {
+            hold(connection, head, body, offset, length);
         }
+    }
+
+    private void hold(
+            final CpgConnection connection,
+            final MessageWriter head,
+            final MemorySegment body,
+            final long offset,
+            final int length) {
         final Event last = queued.peekLast();
         final int total = head.length() + length;
         // The clients of a group share one copy.

@@ -5,7 +5,6 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.ipc.message.Marshal;
 
@@ -15,7 +14,7 @@ final class CpgGroup {
     /** The name in wire format, padded with zeros. */
     final MemorySegment nameField = Arena.ofAuto().allocate(Marshal.CPG_NAME_LENGTH, 8);
     /** Member processes, sorted by {@link CpgGroupMember#compare}. */
-    final List<CpgGroupMember> processes = new ArrayList<>();
+    final ArrayList<CpgGroupMember> processes = new ArrayList<>();
 
     final TrafficMeter traffic = new TrafficMeter();
     /** Local connections, newest first. Copy-on-write, so that changes do not disturb an iteration. */
@@ -57,6 +56,14 @@ final class CpgGroup {
             }
         }
         return false;
+    }
+
+    boolean hasName(final byte[] other, final int length) {
+        boolean isSame = length == name.length;
+        for (int i = 0; isSame && i < length; i++) {
+            isSame = name[i] == other[i];
+        }
+        return isSame;
     }
 
     boolean isUnused() {

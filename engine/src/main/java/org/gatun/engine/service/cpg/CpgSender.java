@@ -17,6 +17,9 @@ final class CpgSender {
     private final ServiceContext context;
     private final DeliveryLatencySampler times;
     private final MessageWriter writer = new MessageWriter();
+
+    /** Each multicast overwrites the same fields, so their padding is cleared only once. */
+    private final MessageWriter head = new MessageWriter().begin(CpgExecMessages.MULTICAST_DATA);
     /** Leave messages of closed connections that could not be sent yet. */
     private final ArrayDeque<Leave> pendingLeaves = new ArrayDeque<>();
 
@@ -99,9 +102,9 @@ final class CpgSender {
             final MemorySegment data,
             final long offset,
             final int length) {
-        writer.begin(CpgExecMessages.MULTICAST_DATA).putInt(CpgExecMessages.MESSAGE_LENGTH, length);
-        putSender(connection, CpgExecMessages.MULTICAST_PID, CpgExecMessages.MULTICAST_SOURCE);
-        final boolean sent = send(CpgExecMessages.MULTICAST, safe, data, offset, length);
+        head.putInt(CpgExecMessages.MESSAGE_LENGTH, length);
+        putSender(head, connection, CpgExecMessages.MULTICAST_PID, CpgExecMessages.MULTICAST_SOURCE);
+        final boolean sent = send(head, CpgExecMessages.MULTICAST, safe, data, offset, length);
         if (sent) {
             times.sent();
         }
@@ -115,21 +118,27 @@ final class CpgSender {
                 .putInt(CpgExecMessages.MESSAGE_LENGTH, request.getInt(CpgMessages.PARTIAL_MESSAGE_LENGTH))
                 .putInt(CpgExecMessages.FRAGMENT_LENGTH, length)
                 .putInt(CpgExecMessages.PARTIAL_TYPE, request.getInt(CpgMessages.PARTIAL_TYPE));
-        putSender(connection, CpgExecMessages.PARTIAL_PID, CpgExecMessages.PARTIAL_SOURCE);
+        putSender(writer, connection, CpgExecMessages.PARTIAL_PID, CpgExecMessages.PARTIAL_SOURCE);
         final long offset = request.offsetOf(CpgMessages.PARTIAL_DATA);
-        return send(CpgExecMessages.PARTIAL_MULTICAST, safe, request.segment(), offset, length);
+        return send(writer, CpgExecMessages.PARTIAL_MULTICAST, safe, request.segment(), offset, length);
     }
 
-    private void putSender(final CpgConnection connection, final int pidField, final int sourceField) {
-        writer.putBytes(CpgExecMessages.GROUP, connection.group.nameField)
+    private void putSender(
+            final MessageWriter to, final CpgConnection connection, final int pidField, final int sourceField) {
+        to.putBytes(CpgExecMessages.GROUP, connection.group.nameField)
                 .putInt(pidField, connection.pid)
                 .putInt(sourceField, context.localNodeId())
                 .putLong(sourceField + 8L, connection.number);
     }
 
     private boolean send(
-            final int function, final boolean safe, final MemorySegment data, final long offset, final int length) {
+            final MessageWriter from,
+            final int function,
+            final boolean safe,
+            final MemorySegment data,
+            final long offset,
+            final int length) {
         final MessageKind kind = safe ? MessageKind.SAFE : MessageKind.AGREED;
-        return context.multicast(function, writer.length() + length, kind, writer, data, offset, length);
+        return context.multicast(function, from.length() + length, kind, from, data, offset, length);
     }
 }

@@ -24,6 +24,9 @@ final class GroupTable {
     /** The key of each lookup, so that it does not allocate. */
     private final ByteBuffer lookupKey = ByteBuffer.wrap(name);
 
+    /** The result of the last lookup, which is usually that of the next. */
+    private CpgGroup last;
+
     /** Returns the group named by a {@code mar_cpg_name_t}, or {@code null} if there is none. */
     CpgGroup find(final MessageReader message, final long field) {
         if (!isValidName(message, field)) {
@@ -31,7 +34,10 @@ final class GroupTable {
         }
         final int length = message.getInt(field);
         message.getBytes(field + Marshal.NAME_TEXT, name, length);
-        return groups.get(lookupKey.limit(length));
+        if (last == null || !last.hasName(name, length)) {
+            last = groups.get(lookupKey.limit(length));
+        }
+        return last;
     }
 
     /** Returns the group named by a {@code mar_cpg_name_t}, creating it if necessary. A long name is truncated. */
@@ -48,6 +54,7 @@ final class GroupTable {
     void releaseIfUnused(final CpgGroup group) {
         if (group.isUnused()) {
             groups.remove(ByteBuffer.wrap(group.name), group);
+            last = null;
         }
     }
 

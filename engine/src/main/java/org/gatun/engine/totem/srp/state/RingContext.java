@@ -3,7 +3,6 @@ package org.gatun.engine.totem.srp.state;
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import java.util.ArrayDeque;
-import java.util.Queue;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
@@ -39,7 +38,7 @@ public final class RingContext {
     public final PathRoundTrips pathRoundTrips = new PathRoundTrips(this);
     public final FramePool frames;
     /** The control messages and tokens that this node has sent to itself. */
-    public final Queue<PooledFrame> loopBack = new ArrayDeque<>(LOOPBACK_CAPACITY);
+    public final ArrayDeque<PooledFrame> loopBack = new ArrayDeque<>(LOOPBACK_CAPACITY);
 
     public final LastToken lastToken;
     public final OldRingState oldRing = new OldRingState();
