@@ -112,7 +112,7 @@ public final class Signals {
     }
 
     private static boolean isIgnored(final int signal) {
-        Errno.check("sigaction", Libc.result((int) SIGACTION.call(signal, 0, Libc.address(ACTION))));
+        Errno.check("sigaction", Libc.result((int) SIGACTION.callRepeatable(signal, 0, ACTION.address(), 0)));
         return ACTION.get(ValueLayout.JAVA_LONG, LinuxAbi.SIGACTION_SA_HANDLER) == LinuxAbi.SIG_IGN_ADDRESS;
     }
 

@@ -247,13 +247,18 @@ public final class SegmentView {
     public void putBytes(final long offset, final SegmentView from, final long fromOffset, final int length) {
         final long source = from.address + fromOffset;
         final long target = address + offset;
-        if (length > LOOP_COPY_MAX
-                || !isDirect(offset, length)
-                || !from.isDirect(fromOffset, length)
-                || source < target && target < source + length) {
+        if (!isDirect(offset, length) || !from.isDirect(fromOffset, length)) {
             MemorySegment.copy(from.segment, fromOffset, segment, offset, length);
-            return;
+        } else if (length > LOOP_COPY_MAX || source < target && target < source + length) {
+            MemorySegment.copy(ALL, source, ALL, target, length);
+        } else {
+            copyInLoop(source, target, length);
         }
+        Reference.reachabilityFence(from);
+        Reference.reachabilityFence(this);
+    }
+
+    private static void copyInLoop(final long source, final long target, final int length) {
         int at = 0;
         for (; at <= length - Long.BYTES; at += Long.BYTES) {
             LONG.set(ALL, target + at, (long) LONG.get(ALL, source + at));
@@ -261,8 +266,6 @@ public final class SegmentView {
         for (; at < length; at++) {
             BYTE.set(ALL, target + at, (byte) BYTE.get(ALL, source + at));
         }
-        Reference.reachabilityFence(from);
-        Reference.reachabilityFence(this);
     }
 
     // The remaining methods have the memory effects of the VarHandle methods of the same names. They need a native
