@@ -41,20 +41,17 @@ public final class AgentLoop {
     /** Runs the event loop on the calling thread until {@link #stop} is called. */
     public void run() {
         cycleEndNs = waiter.nanoTime();
-        // This method is called once, and so stays interpreted. The inner loop returns often enough to be compiled.
+        // This method is called once, and so stays interpreted for thousands of cycles.
         while (running) {
-            runUntilHousekeeping();
+            waitAndRunCycle();
         }
     }
 
-    private void runUntilHousekeeping() {
-        final long dueNs = housekeepingNs;
-        while (running && housekeepingNs == dueNs) {
-            if (idle == Idle.BLOCK) {
-                runCycle(timeoutNs(cycleEndNs));
-            } else if (runCycle(0) == 0) {
-                Thread.onSpinWait();
-            }
+    private void waitAndRunCycle() {
+        if (idle == Idle.BLOCK) {
+            runCycle(timeoutNs(cycleEndNs));
+        } else if (runCycle(0) == 0) {
+            Thread.onSpinWait();
         }
     }
 
