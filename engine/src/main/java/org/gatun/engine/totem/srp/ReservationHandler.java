@@ -281,6 +281,8 @@ final class ReservationHandler {
     private int nextUnused(final int entry, final int nodeId) {
         final int position = table.positionOf(entry, nodeId);
         int seq = position < 0 ? table.last(entry) + 1 : table.first(entry) + position;
+        // All numbers up to the aru are used.
+        seq += Math.max(0, receiveWindow.aru() - seq) / table.ownerCount(entry) * table.ownerCount(entry);
         while (SequenceNumbers.lessOrEqual(seq, table.last(entry)) && receiveWindow.hasReceived(seq)) {
             seq += table.ownerCount(entry);
         }

@@ -464,6 +464,9 @@ public final class McastSender {
      * frame pool or the sort queue: C corosync keeps 64 KiB for each frame, and cannot recover half a window.
      */
     private int maxPartLength(final int packetLength) {
+        if (packetLength <= MIN_SPLIT_LENGTH - McastMessage.LENGTH) {
+            return netMtu;
+        }
         final int frameLength = Math.max(MIN_SPLIT_LENGTH, ring.network.maxUnfragmentedLength());
         final int retained = receiveWindow.aru() - receiveWindow.lastReleased();
         final boolean splits = splitter != null
@@ -476,7 +479,9 @@ public final class McastSender {
     }
 
     private int nextRestartLength() {
-        return waitingTransAck || restart == null ? 0 : restart.nextLength(maxPartLength(netMtu));
+        return waitingTransAck || restart == null || restart.nextLength(netMtu) == 0
+                ? 0
+                : restart.nextLength(maxPartLength(netMtu));
     }
 
     private PooledFrame nextNewMessage() {
