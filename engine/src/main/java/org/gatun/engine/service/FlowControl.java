@@ -7,7 +7,7 @@ import org.gatun.ipc.server.RequestRateLimit;
 /**
  * Sets each service's request rate from the send queue level and the synchronisation state. Not thread-safe.
  *
- * <p>While any service is switched off, the level is rechecked every millisecond. New connections start unthrottled
+ * <p>A critical level stops all requests, and so is rechecked every millisecond. New connections start unthrottled
  * until the rate is next set.
  */
 final class FlowControl {
@@ -20,7 +20,6 @@ final class FlowControl {
     private final ServiceTimers.Timer recheck;
     private SendQueueLevel level = SendQueueLevel.GOOD;
     private boolean synchronising;
-    private boolean anyOff;
 
     FlowControl(
             final TotemGroupSender groups,
@@ -47,7 +46,7 @@ final class FlowControl {
             synchronising = nowSynchronising;
             apply();
         }
-        if (anyOff) {
+        if (level == SendQueueLevel.CRITICAL) {
             recheck.start(RECHECK_NS);
         } else {
             recheck.cancel();
@@ -62,12 +61,9 @@ final class FlowControl {
     }
 
     private void apply() {
-        anyOff = false;
         for (int id = 0; id < services.length; id++) {
             if (services[id] != null && services[id].service.socketName != null) {
-                final RequestRateLimit rate = rateOf(services[id].service);
-                anyOff |= rate == RequestRateLimit.OFF_2;
-                sessions.setRate(id, rate);
+                sessions.setRate(id, rateOf(services[id].service));
             }
         }
     }

@@ -159,6 +159,7 @@ final class ClientRequestDispatcherTest {
     void shouldThrottleClientsWhileSynchronisingOrQueueIsCritical() {
         ring.install(1);
         assertEquals(RequestRateLimit.OFF_2, node.sessions().rate(CPG));
+        assertEquals(Long.MAX_VALUE, node.manager().timers().nextDeadlineNs(), "a synchronisation is not polled");
         ring.run();
         assertEquals(RequestRateLimit.FAST, node.sessions().rate(CPG));
         node.ring().level(SendQueueLevel.CRITICAL);
