@@ -26,7 +26,8 @@ import org.gatun.engine.transport.knet.frame.KnetCounters.Counter;
 
 /**
  * Compresses messages with the configured algorithm, and decompresses them with the algorithm named in their header.
- * Decompressed output is limited to {@value KnetFrame#MESSAGE_MAX} bytes. Codecs are created on use. Not thread-safe.
+ * Decompressed output is limited to {@value KnetFrame#MESSAGE_MAX} bytes. The libraries of lzma, bzip2 and zstd allocate
+ * for each message, and the others only for the first. Not thread-safe.
  */
 public final class Compression {
     /** Algorithm names, indexed by their id on the wire. */
@@ -56,6 +57,12 @@ public final class Compression {
     private int level;
     private long threshold;
 
+    // The codecs that can be reused, or null. The garbage collector frees zlib's native memory.
+    private Compressor compressor;
+    private Deflater deflater;
+    private Inflater inflater;
+    private final Decompressor[] decompressors = new Decompressor[METHODS.size()];
+
     public Compression(final KnetCounters counters) {
         this.counters = counters;
     }
@@ -71,6 +78,8 @@ public final class Compression {
     public void configure(final KnetSettings settings) {
         method = METHODS.indexOf(settings.compressionModel());
         level = settings.compressionLevel();
+        compressor = null;
+        deflater = null;
         threshold = settings.compressionThreshold() == 0 ? THRESHOLD : settings.compressionThreshold();
     }
 
@@ -118,25 +127,31 @@ public final class Compression {
     private int compress(final int length) throws IOException {
         return switch (method) {
             case ZLIB -> deflate(length);
-            case LZ4, LZ4HC -> compress(new Lz4JavaCompressor(), length);
-            case LZO -> compress(new LzoCompressor(), length);
+            case LZ4, LZ4HC, LZO -> {
+                if (compressor == null) {
+                    compressor = method == LZO ? new LzoCompressor() : new Lz4JavaCompressor();
+                }
+                yield compress(compressor, length);
+            }
             case ZSTD -> compress(new ZstdJavaCompressor(), length);
             case LZMA -> write(length, to -> XzCodec.newOutputStream(to, level));
             default -> write(length, to -> new BZip2HadoopStreams().createOutputStream(to));
         };
     }
 
-    private int compress(final Compressor compressor, final int length) {
-        return compressor.compress(clear, 0, length, packed, 0, packed.length);
+    private int compress(final Compressor codec, final int length) {
+        return codec.compress(clear, 0, length, packed, 0, packed.length);
     }
 
     private int deflate(final int length) {
-        try (Deflater deflater = new Deflater(level == 0 ? Deflater.DEFAULT_COMPRESSION : level)) {
-            deflater.setInput(clear, 0, length);
-            deflater.finish();
-            final int size = deflater.deflate(packed);
-            return deflater.finished() ? size : 0;
+        if (deflater == null) {
+            deflater = new Deflater(level == 0 ? Deflater.DEFAULT_COMPRESSION : level);
         }
+        deflater.reset();
+        deflater.setInput(clear, 0, length);
+        deflater.finish();
+        final int size = deflater.deflate(packed);
+        return deflater.finished() ? size : 0;
     }
 
     private interface StreamCompressor {
@@ -191,8 +206,12 @@ public final class Compression {
     private int decompress(final int methodId, final int length) throws IOException, DataFormatException {
         return switch (methodId) {
             case ZLIB -> inflate(length);
-            case LZ4, LZ4HC -> decompress(new Lz4JavaDecompressor(), length);
-            case LZO -> decompress(new LzoDecompressor(), length);
+            case LZ4, LZ4HC, LZO -> {
+                if (decompressors[methodId] == null) {
+                    decompressors[methodId] = methodId == LZO ? new LzoDecompressor() : new Lz4JavaDecompressor();
+                }
+                yield decompress(decompressors[methodId], length);
+            }
             case ZSTD -> decompress(new ZstdJavaDecompressor(), length);
             case LZMA -> read(XzCodec.newInputStream(packed, length));
             case BZIP2 -> hasSecondBzip2(length) ? 0 : read(openBzip2(length));
@@ -231,11 +250,13 @@ public final class Compression {
     }
 
     private int inflate(final int length) throws DataFormatException {
-        try (Inflater inflater = new Inflater()) {
-            inflater.setInput(packed, 0, length);
-            final int size = inflater.inflate(clear);
-            return inflater.finished() ? size : 0;
+        if (inflater == null) {
+            inflater = new Inflater();
         }
+        inflater.reset();
+        inflater.setInput(packed, 0, length);
+        final int size = inflater.inflate(clear);
+        return inflater.finished() ? size : 0;
     }
 
     private int read(final InputStream stream) throws IOException {

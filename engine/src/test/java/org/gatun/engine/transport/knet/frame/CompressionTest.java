@@ -33,6 +33,27 @@ class CompressionTest {
                 method, MemorySegment.ofArray(bytes), 0, bytes.length, MemorySegment.ofArray(decompressed));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"zlib", "lz4", "lz4hc", "lzo2"})
+    void shouldReuseTheCodecEvenAfterInvalidInput(final String model) {
+        final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        final MemorySegment message = MemorySegment.ofArray(new byte[600]).fill((byte) 'A');
+        final MemorySegment result = MemorySegment.ofArray(decompressed);
+        use(model.equals("lzo2") ? "lz4" : "lzo2");
+        compression.compress(message, 0, 600);
+        use(model);
+        long leastAllocated = Long.MAX_VALUE;
+        for (int i = 0; i < 100; i++) {
+            assertEquals(0, decompress(compression.method(), new byte[] {-1, -1, -1}));
+            final long before = threads.getCurrentThreadAllocatedBytes();
+            final int size = compression.compress(message, 0, 600);
+            final int length = compression.decompress(compression.method(), compression.compressed(), 0, size, result);
+            leastAllocated = Math.min(leastAllocated, threads.getCurrentThreadAllocatedBytes() - before);
+            assertEquals(-1, message.mismatch(result.asSlice(0, length)));
+        }
+        assertEquals(0, leastAllocated);
+    }
+
     /** The test vectors are a 600-byte message compressed by libknet 1.25. */
     @ParameterizedTest
     @CsvSource({
