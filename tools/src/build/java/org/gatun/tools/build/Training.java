@@ -17,7 +17,7 @@ import org.gatun.tools.cli.Tool;
  * which also warms up the engine's hot paths for its own cache.
  *
  * <p>The arguments are command lines separated by {@code ,}. Two commands are built in. {@code load} sends messages of
- * several sizes as fast as the engine accepts them. {@code talk SUFFIX} exchanges occasional requests and replies with
+ * several sizes as fast as the engine accepts them. {@code talk SUFFIX} exchanges occasional pairs of messages with
  * a client of the engine that has this IPC name suffix. The exit status is 0 if these two succeed.
  */
 public final class Training {
@@ -25,10 +25,10 @@ public final class Training {
     private static final String LOAD = "load";
     private static final String TALK = "talk";
     /**
-     * Number of requests that {@link #TALK} sends. The next constant is the pause between them, long enough for the
+     * Number of pairs that {@link #TALK} sends. The next constant is the pause between them, long enough for the
      * ring to hold the token.
      */
-    private static final int REQUESTS = 300;
+    private static final int PAIRS = 300;
 
     private static final int IDLE_MS = 8;
     /** Pairs of message size in bytes and message count. */
@@ -98,8 +98,9 @@ public final class Training {
             for (int waited = 0; local.membership(GROUP).size() < 2 && waited < TIMEOUT_MS; waited += IDLE_MS) {
                 LockSupport.parkNanos(IDLE_MS * 1_000_000L);
             }
-            for (int sentCount = 0; sentCount < 2 * REQUESTS && error == CsError.OK; ) {
-                error = (sentCount % 2 == 0 ? local : remote).multicast(message, 0, Long.BYTES);
+            for (int sentCount = 0; sentCount < 2 * PAIRS && error == CsError.OK; ) {
+                // A node that sends twice in a row makes the other skip its reserved number.
+                error = (sentCount % 4 < 2 ? local : remote).multicast(message, 0, Long.BYTES);
                 if (error == CsError.TRY_AGAIN) {
                     error = CsError.OK;
                     continue;

@@ -41,7 +41,7 @@ public final class AgentLoop {
     /** Runs the event loop on the calling thread until {@link #stop} is called. */
     public void run() {
         cycleEndNs = waiter.nanoTime();
-        // This method is called once, and so stays interpreted for thousands of cycles.
+        // This method is called once, and so stays interpreted for the first 60,000 cycles.
         while (running) {
             waitAndRunCycle();
         }
