@@ -30,6 +30,8 @@ import org.gatun.ipc.server.RequestRateLimit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a group layer and services that lag behind their ring of one node. */
 final class DeliveryQueueTest {
@@ -86,8 +88,12 @@ final class DeliveryQueueTest {
     }
 
     private void send(final int value) {
-        final MemorySegment bytes = MemorySegment.ofArray(new byte[] {(byte) value});
-        assertTrue(groups.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0));
+        send(value, 1);
+    }
+
+    private void send(final int value, final int length) {
+        final MemorySegment bytes = arena.allocate(length).fill((byte) value);
+        assertTrue(groups.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, length, bytes, 0, 0));
     }
 
     @AfterEach
@@ -180,6 +186,22 @@ final class DeliveryQueueTest {
         send(3);
         run();
         assertEquals(List.of("[2]", "[1]", "[3]"), seen);
+    }
+
+    /** The message is pending in the packer, as a whole or with its last fragment. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 250})
+    void shouldKeepTheOrderOfASupersededSynchronisation(final int length) {
+        installRing();
+        send(1, parameters.netMtu() - 100);
+        send(2, length);
+        groups.synchronisationComplete();
+        deliveries.drain();
+        send(3);
+        run();
+        assertEquals(
+                List.of('1', '2', '3'),
+                seen.stream().map(message -> message.charAt(1)).toList());
     }
 
     @Test

@@ -21,14 +21,16 @@ import org.gatun.natives.memory.SegmentView;
  * The Totem process group layer: packs the services' messages into the ring's frames, and unpacks the delivered ones. It
  * is created before the ring and the services, and connected to them with {@link #bind}. Confined to the ring thread.
  *
- * <p>The ring's events may reach this layer late, but in order. A message belongs to the synchronisation if its sender is
- * synchronising, whatever the ring has installed since. The ring sends only that queue, from its installation until
- * {@link #applyCommands} reports the end. No ordinary message can therefore enter or block a synchronisation.
+ * <p>The ring's events may reach this layer late, but in order. The state of the services chooses the send queue, whatever
+ * the ring has installed since. The ring sends only the synchronisation queue, from its installation until
+ * {@link #applyCommands} reports the end. No ordinary message can therefore enter or block a synchronisation. As in C
+ * corosync, packets that are still in that queue at the end wait for the next synchronisation.
  *
  * <pre>
- *  event                    the pending packet goes to  later messages go to
- *  transitional change      the previous queue          the synchronisation queue
- *  synchronisationComplete  the ordinary queue          the ordinary queue
+ *  event                                the pending packet goes to  later messages go to
+ *  transitional change                  the previous queue          the synchronisation queue
+ *  synchronisationComplete              the ordinary queue          the ordinary queue
+ *  the same, but the ring has moved on  the synchronisation queue   the ordinary queue
  * </pre>
  */
 public final class GroupLayer implements TotemGroupSender, RingListener {
@@ -46,6 +48,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     private MessagePacker packer;
     private MessageUnpacker unpacker;
     private SendQueueLevel level = SendQueueLevel.GOOD;
+    private RingId servicesRingId = RingId.NONE;
     private int maxUnits;
     private int reserved;
 
@@ -165,6 +168,9 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
 
     @Override
     public void synchronisationComplete() {
+        if (!servicesRingId.equals(ring.ringId())) {
+            packer.flush();
+        }
         packer.queue = ring.sender().queue(false);
         unpacker.onSynchronisation(false);
         endsSynchronisation = true;
@@ -239,6 +245,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
             // The end of the previous ring's synchronisation must not end this one.
             endsSynchronisation = false;
         } else {
+            servicesRingId = ringId;
             interrupted.onNewRing();
         }
         unpacker.onConfigurationChange(transitional, ringId, members, left, joined);
