@@ -57,7 +57,7 @@ public final class Compression {
     private int level;
     private long threshold;
 
-    // The codecs that can be reused, or null. The garbage collector frees zlib's native memory.
+    // The codecs that can be reused, or null.
     private Compressor compressor;
     private Deflater deflater;
     private Inflater inflater;
@@ -79,7 +79,10 @@ public final class Compression {
         method = METHODS.indexOf(settings.compressionModel());
         level = settings.compressionLevel();
         compressor = null;
-        deflater = null;
+        if (deflater != null) {
+            deflater.close();
+            deflater = null;
+        }
         threshold = settings.compressionThreshold() == 0 ? THRESHOLD : settings.compressionThreshold();
     }
 
