@@ -30,7 +30,10 @@ public interface TotemGroupSender {
     /** Reports that service synchronisation has completed on all members, so that ordinary messages may flow again. */
     void synchronisationComplete();
 
-    /** Requests one {@link TotemGroupListener#onTokenSent} call at the next token visit, and cancels any token hold. */
+    /**
+     * Requests one {@link TotemGroupListener#onTokenSent} call at the next token visit, and cancels any token hold. That
+     * visit need not have sent the earlier messages.
+     */
     void requestTokenCallback();
 
     /** Forces the ring into the gather state. */

@@ -21,13 +21,13 @@ public interface RingListener {
     /** Reports that the token has been forwarded after a token callback was requested. */
     void onTokenSent();
 
-    /** Called before the ring numbers frames, with or without a token. Pending packets must be committed now. */
+    /** Called before the ring numbers frames, with or without a token. Pending packets must be queued now. */
     void onTokenReceived();
 
     /** Called in place of the multicast of a new frame, by a node that is alone and keeps its frames off the network. */
     default void onWithheld(final MemorySegment segment, final long offset, final int length) {}
 
-    /** Called before a token is processed, so that a listener that defers its work can still use that visit. */
+    /** Called before a token from the network is processed, so that deferred work can still use that visit. */
     default void beforeVisit() {}
 
     /** Called when packets have been delivered before the ring's slower sends, so that clients can be woken early. */
