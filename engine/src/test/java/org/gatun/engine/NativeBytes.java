@@ -35,9 +35,9 @@ public final class NativeBytes {
     public static byte[] open(final FrameCrypto crypto, final byte[] datagram) {
         try (Arena arena = Arena.ofConfined()) {
             final SegmentView sealed = new SegmentView(arena.allocateFrom(ValueLayout.JAVA_BYTE, datagram));
-            final SegmentView opened = new SegmentView(arena.allocate(FrameCrypto.OPENED_FRAME + datagram.length));
-            final int length = crypto.open(sealed, 0, datagram.length, opened);
-            return length == -1 ? new byte[0] : toArray(opened, FrameCrypto.OPENED_FRAME, length);
+            final SegmentView opened = new SegmentView(arena.allocate(FrameCrypto.HEADROOM + datagram.length));
+            final int length = crypto.open(sealed, 0, datagram.length, opened, FrameCrypto.HEADROOM);
+            return length == -1 ? new byte[0] : toArray(opened, FrameCrypto.HEADROOM, length);
         }
     }
 }

@@ -1,11 +1,32 @@
 package org.gatun.engine.totem;
 
 import java.lang.foreign.MemorySegment;
+import org.gatun.natives.memory.SegmentView;
 
 /**
  * The callbacks through which a transport passes frames and events to the ring. Called on the thread that owns both.
  */
 public interface TransportListener {
+    /** Memory of the ring for one received frame. The {@link #HEADROOM} bytes before it may be overwritten too. */
+    interface ReceiveBuffer {
+        int HEADROOM = 64;
+
+        SegmentView view();
+
+        /** Returns the offset of the frame in the {@link #view}. */
+        long offset();
+    }
+
+    /**
+     * Returns the place for the next frame, where the ring can keep it without a copy. The caller may write there until
+     * it passes the frame to {@link #onFrame}, and need not pass one.
+     *
+     * @return a buffer of at least {@code length} bytes, or {@code null} if the caller must use its own
+     */
+    default ReceiveBuffer receiveBuffer(final int length) {
+        return null;
+    }
+
     /** Processes one received frame. The content is untrusted, and the caller may reuse the buffer after the call. */
     void onFrame(MemorySegment segment, long offset, int length, long nowNs);
 

@@ -63,6 +63,11 @@ abstract class SimTransport implements RingTransport, TransportListener {
     }
 
     @Override
+    public final ReceiveBuffer receiveBuffer(final int length) {
+        return ring.receiveBuffer(length);
+    }
+
+    @Override
     public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
         host.engine.recorder.onIncoming(new TotemFrame(segment.asSlice(offset, length)));
         ring.onFrame(segment, offset, length, nowNs);

@@ -92,10 +92,11 @@ public final class LibknetPings {
             }
             try (Arena arena = Arena.ofConfined()) {
                 final SegmentView sealed = new SegmentView(arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes));
-                final SegmentView opened = new SegmentView(arena.allocate(FrameCrypto.OPENED_FRAME + bytes.length));
-                final MemorySegment frame = opened.segment().asSlice(FrameCrypto.OPENED_FRAME);
-                if (cipher.open(sealed, 0, bytes.length, opened) == LENGTH && editor.test(frame.asByteBuffer())) {
-                    sealed.putBytes(cipher.blockLength(), opened, FrameCrypto.OPENED_FRAME, LENGTH);
+                final SegmentView opened = new SegmentView(arena.allocate(FrameCrypto.HEADROOM + bytes.length));
+                final MemorySegment frame = opened.segment().asSlice(FrameCrypto.HEADROOM);
+                if (cipher.open(sealed, 0, bytes.length, opened, FrameCrypto.HEADROOM) == LENGTH
+                        && editor.test(frame.asByteBuffer())) {
+                    sealed.putBytes(cipher.blockLength(), opened, FrameCrypto.HEADROOM, LENGTH);
                     cipher.seal(sealed, 0, LENGTH);
                     return new Datagram(
                             datagram.link(),

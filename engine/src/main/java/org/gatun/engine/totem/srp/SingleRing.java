@@ -111,6 +111,11 @@ public final class SingleRing implements TransportListener {
     }
 
     @Override
+    public ReceiveBuffer receiveBuffer(final int length) {
+        return length <= FramePool.SMALL_SLOT ? ring.frames.receiveBuffer() : null;
+    }
+
+    @Override
     public void onFrame(final MemorySegment s, final long o, final int length, final long nowNs) {
         if (!started) {
             return;

@@ -4,8 +4,11 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 import java.net.InetSocketAddress;
+import java.util.function.Supplier;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.log.RateLimiter;
+import org.gatun.engine.totem.TransportListener;
+import org.gatun.engine.totem.TransportListener.ReceiveBuffer;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.crypto.FrameCrypto;
@@ -35,8 +38,6 @@ final class FrameReceiver {
     /** Number of undecryptable datagrams before an error is logged. A few are normal during key rotation. */
     private static final int DECRYPT_FAILURE_LOG_THRESHOLD = 16;
 
-    private static final int PAYLOAD = FrameCrypto.OPENED_FRAME + KnetFrame.PAYLOAD;
-
     /** Receives complete messages, whose bytes are valid only during the call. */
     interface Listener {
         void onMessage(int channel, SegmentView bytes, long offset, int length);
@@ -51,12 +52,17 @@ final class FrameReceiver {
     private final SessionManager sessions;
     private final LinkMonitor monitor;
     private final Compression compression;
+    private final Supplier<TransportListener> ring;
     private final Listener listener;
     private final SegmentView input = new SegmentView();
     /** The native copy of a datagram that was on the heap. */
     private final SegmentView staged;
-    /** The decrypted frame, at {@link FrameCrypto#OPENED_FRAME}. Unfragmented messages are delivered from here. */
-    private final SegmentView opened;
+    /** Holds a decompressed message, or a decrypted frame for which the ring has no buffer. */
+    private final SegmentView scratch;
+
+    // The decrypted frame, and the offset of its payload. Unfragmented messages are delivered from here.
+    private SegmentView opened;
+    private long payload;
     /** A copy of the decrypted frame, without the payload of a data frame. */
     private final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
 
@@ -78,6 +84,7 @@ final class FrameReceiver {
             final SessionManager sessions,
             final LinkMonitor monitor,
             final Compression compression,
+            final Supplier<TransportListener> ring,
             final Listener listener) {
         this.nodeId = nodeId;
         this.sessions = sessions;
@@ -86,9 +93,10 @@ final class FrameReceiver {
         this.keys = sealer.keys();
         this.monitor = monitor;
         this.compression = compression;
+        this.ring = ring;
         this.listener = listener;
         this.staged = new SegmentView(memory.allocate(KnetFrame.DATAGRAM_MAX, 64));
-        this.opened = new SegmentView(memory.allocate(FrameCrypto.OPENED_FRAME + KnetFrame.DATAGRAM_MAX, 64));
+        this.scratch = new SegmentView(memory.allocate(ReceiveBuffer.HEADROOM + KnetFrame.DATAGRAM_MAX, 64));
     }
 
     /** Sets whether pings and probes must come from the configured address. Data messages always must. */
@@ -181,18 +189,19 @@ final class FrameReceiver {
 
     /** Decrypts a range of {@link #input}, and returns the length of the frame or -1. */
     private int open(final SessionKey.Inbound key, final long offset, final int length) {
+        final ReceiveBuffer buffer = ring.get().receiveBuffer(length);
+        opened = buffer == null ? scratch : buffer.view();
+        payload = buffer == null ? ReceiveBuffer.HEADROOM : buffer.offset();
+        final long start = payload - KnetFrame.PAYLOAD;
         final int decodedLength;
         if (input.isDirect(offset, length)) {
-            decodedLength = sealer.open(key, input, offset, length, opened);
+            decodedLength = sealer.open(key, input, offset, length, opened, start);
         } else {
             staged.putBytes(0, input, offset, length);
-            decodedLength = sealer.open(key, staged, 0, length, opened);
+            decodedLength = sealer.open(key, staged, 0, length, opened, start);
         }
-        final boolean isData = opened.getByte(FrameCrypto.OPENED_FRAME + KnetFrame.TYPE) == KnetFrame.DATA;
-        opened.getBytes(
-                FrameCrypto.OPENED_FRAME,
-                frame,
-                Math.clamp(decodedLength, 0, isData ? KnetFrame.PAYLOAD : frame.length));
+        final boolean isData = opened.getByte(start + KnetFrame.TYPE) == KnetFrame.DATA;
+        opened.getBytes(start, frame, Math.clamp(decodedLength, 0, isData ? KnetFrame.PAYLOAD : frame.length));
         return decodedLength;
     }
 
@@ -368,7 +377,7 @@ final class FrameReceiver {
         }
         final boolean isFragment = (frame[KnetFrame.FRAGMENTS] & 0xff) > 1;
         final int part = length - KnetFrame.PAYLOAD;
-        final int messageLength = isFragment ? peer.reassembly.add(number, frame, opened, PAYLOAD, part) : part;
+        final int messageLength = isFragment ? peer.reassembly.add(number, frame, opened, payload, part) : part;
         if (messageLength == 0) {
             return true;
         }
@@ -377,7 +386,7 @@ final class FrameReceiver {
         }
         return isFragment
                 ? deliver(channel, peer.reassembly.completed(), 0, messageLength)
-                : deliver(channel, opened, PAYLOAD, messageLength);
+                : deliver(channel, opened, payload, messageLength);
     }
 
     /**
@@ -391,9 +400,9 @@ final class FrameReceiver {
             listener.onMessage(channel, bytes, offset, length);
             return true;
         }
-        final int decodedLength = compression.decompress(method, bytes.segment(), offset, length, opened.segment());
+        final int decodedLength = compression.decompress(method, bytes.segment(), offset, length, scratch.segment());
         if (decodedLength > 0) {
-            listener.onMessage(channel, opened, 0, decodedLength);
+            listener.onMessage(channel, scratch, 0, decodedLength);
         }
         return decodedLength > 0;
     }

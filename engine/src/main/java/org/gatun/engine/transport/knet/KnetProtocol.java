@@ -114,7 +114,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
                 monitor,
                 counters);
         receiver = new FrameReceiver(
-                ports.memory(), nodeId, table, sealer, sessions, monitor, compression, this::onMessage);
+                ports.memory(), nodeId, table, sealer, sessions, monitor, compression, () -> input, this::onMessage);
     }
 
     /** Returns the exception for a crypto provider that is missing or lacks an algorithm. */

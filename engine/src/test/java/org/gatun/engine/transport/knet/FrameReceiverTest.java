@@ -8,6 +8,7 @@ import java.util.List;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.transport.CountingTransportListener;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class FrameReceiverTest {
     void shouldLogFramesFromUnexpectedSourceAddress(@TempDir final Path directory) {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, 5405, "");
         final KnetProtocol knet = new KnetProtocol(settings, SessionSettings.DEFAULT, new FakeNetwork().ports(1));
-        knet.reconfigure(settings);
+        knet.start(new CountingTransportListener(), 0);
         final byte[] ping = new byte[KnetFrame.PING_LENGTH];
         KnetFrame.putHeader(ping, KnetFrame.PING, 2);
 

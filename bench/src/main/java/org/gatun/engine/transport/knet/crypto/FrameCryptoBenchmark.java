@@ -78,7 +78,7 @@ public class FrameCryptoBenchmark {
 
     @Benchmark
     public int cbcHmacOpen() {
-        return crypto.open(sealed, 0, sealedLength, opened);
+        return crypto.open(sealed, 0, sealedLength, opened, FrameCrypto.HEADROOM);
     }
 
     @Benchmark

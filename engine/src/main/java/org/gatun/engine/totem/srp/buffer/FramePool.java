@@ -5,6 +5,7 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.stream.IntStream;
+import org.gatun.engine.totem.TransportListener.ReceiveBuffer;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.natives.memory.SegmentView;
 
@@ -24,7 +25,7 @@ public final class FramePool {
     /** The smallest slot size in bytes, which holds the frame of one Ethernet packet. */
     public static final int SMALL_SLOT = 1536;
 
-    private static final int ALIGNMENT = 64;
+    private static final int ALIGNMENT = ReceiveBuffer.HEADROOM;
     private static final int LARGEST_SLOT = FRAME_MAX + ALIGNMENT;
     private static final int BLOCK_BYTES = 4 * LARGEST_SLOT;
     /** The frames that are longer than a small slot. Small ones are bounded by the windows and queues that hold them. */
@@ -34,11 +35,15 @@ public final class FramePool {
     private final SlotClass[] classes;
     private int longFrames;
 
+    /** The slot for the next received frame, to which the pool has a reference. It is empty until it is kept. */
+    private PooledFrame receiving;
+
     public FramePool(final Arena arena) {
         this.arena = arena;
         classes = IntStream.iterate(SMALL_SLOT, size -> size / 2 < LARGEST_SLOT, size -> 2 * size)
                 .mapToObj(size -> new SlotClass(Math.min(size, LARGEST_SLOT)))
                 .toArray(SlotClass[]::new);
+        receiving = allocate(0);
     }
 
     /** Allocates an uninitialised frame of {@code length} bytes, at most {@link #FRAME_MAX} and one multicast header. */
@@ -60,19 +65,43 @@ public final class FramePool {
         return length <= SMALL_SLOT ? Integer.MAX_VALUE : Math.max(0, LONG_FRAME_BUDGET - longFrames);
     }
 
+    /** Returns a small slot that holds no frame. It stays valid until the next call. */
+    public ReceiveBuffer receiveBuffer() {
+        if (receiving.length() > 0) {
+            receiving.free();
+            receiving = allocate(0);
+        }
+        return receiving;
+    }
+
+    /** Returns a received frame as one that the caller must free. It is copied unless it is in the {@link #receiveBuffer}. */
+    public PooledFrame keep(final Frame frame) {
+        if (frame.segment() != receiving.segment() || frame.offset() != receiving.offset()) {
+            return copyOf(frame);
+        }
+        receiving.wrap(frame.segment(), frame.offset(), frame.length());
+        receiving.retain();
+        return receiving;
+    }
+
+    private PooledFrame copyOf(final Frame frame) {
+        final PooledFrame copy = allocate(frame.length());
+        frame.copyTo(copy, 0, frame.length());
+        return copy;
+    }
+
     /** Moves a frame to the smallest slot that holds it, and returns the frame to use from now on. */
     public PooledFrame shrink(final PooledFrame frame) {
         if (frame.owner == slotClass(frame.length())) {
             return frame;
         }
-        final PooledFrame copy = allocate(frame.length());
-        frame.copyTo(copy, 0, frame.length());
+        final PooledFrame copy = copyOf(frame);
         frame.free();
         return copy;
     }
 
     /** A frame that occupies a slot of the pool. It must not be pointed at other bytes. */
-    public static final class PooledFrame extends Frame {
+    public static final class PooledFrame extends Frame implements ReceiveBuffer {
         private final SlotClass owner;
         /** The offset of the slot in its block, after the headroom. */
         private final long slotOffset;

@@ -98,9 +98,7 @@ public final class ReceiveWindow {
                 ring.counters.rxMsgDropped++;
                 return false;
             }
-            final PooledFrame copy = frames.allocate(length);
-            frame.copyTo(copy, 0, length);
-            queue.put(seq, copy);
+            queue.put(seq, frames.keep(frame));
         }
         if (!SequenceNumbers.less(lastRequested, seq)) {
             requestLimit = OrfToken.ENTRIES_MAX;

@@ -102,7 +102,8 @@ public final class CbcHmacCipher implements FrameCrypto {
     }
 
     @Override
-    public int open(final SegmentView from, final long offset, final int length, final SegmentView to) {
+    public int open(
+            final SegmentView from, final long offset, final int length, final SegmentView to, final long toOffset) {
         final int body = length - hashLength;
         if (body <= 0
                 || encryption != null && (body % BLOCK != 0 || body < 2 * BLOCK)
@@ -110,10 +111,10 @@ public final class CbcHmacCipher implements FrameCrypto {
             return -1;
         }
         if (decryption == null) {
-            return CLEAR.open(from, offset, body, to);
+            return CLEAR.open(from, offset, body, to, toOffset);
         }
-        decryption.update(from, offset, body, to, OPENED_FRAME - BLOCK);
-        final int padding = to.getByte(OPENED_FRAME - BLOCK + body - 1L);
+        decryption.update(from, offset, body, to, toOffset - BLOCK);
+        final int padding = to.getByte(toOffset - BLOCK + body - 1L);
         return padding < 1 || padding > BLOCK ? -1 : body - BLOCK - padding;
     }
 

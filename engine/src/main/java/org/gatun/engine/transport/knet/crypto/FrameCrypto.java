@@ -5,8 +5,8 @@ import org.gatun.natives.memory.SegmentView;
 
 /** Encrypts and authenticates frames with one set of crypto settings. Allocation-free. Not thread-safe. */
 public interface FrameCrypto {
-    /** The offset at which {@link #open} writes a frame. It may overwrite the bytes before it. */
-    int OPENED_FRAME = 16;
+    /** The number of bytes before a frame that {@link #open} may overwrite. */
+    int HEADROOM = 16;
 
     /** Leaves frames unchanged, without encryption or authentication. */
     FrameCrypto CLEAR = new FrameCrypto() {
@@ -16,8 +16,13 @@ public interface FrameCrypto {
         }
 
         @Override
-        public int open(final SegmentView from, final long offset, final int length, final SegmentView to) {
-            to.putBytes(OPENED_FRAME, from, offset, length);
+        public int open(
+                final SegmentView from,
+                final long offset,
+                final int length,
+                final SegmentView to,
+                final long toOffset) {
+            to.putBytes(toOffset, from, offset, length);
             return length;
         }
 
@@ -41,11 +46,11 @@ public interface FrameCrypto {
     int seal(SegmentView datagram, long offset, int length);
 
     /**
-     * Verifies a datagram and decrypts it to {@link #OPENED_FRAME}. The timing does not reveal why a frame is invalid.
+     * Verifies a datagram and decrypts it to {@code toOffset}. The timing does not reveal why a frame is invalid.
      *
      * @return the plaintext length, or -1 if the frame was not sealed with these settings
      */
-    int open(SegmentView from, long offset, int length, SegmentView to);
+    int open(SegmentView from, long offset, int length, SegmentView to, long toOffset);
 
     /**
      * Returns the length of the IV, and the block size to which frames are padded by at least one byte; 0 without a

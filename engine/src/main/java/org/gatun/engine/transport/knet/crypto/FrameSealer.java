@@ -84,8 +84,7 @@ public final class FrameSealer {
     }
 
     /**
-     * Verifies a datagram with the newest or the previous settings, and decrypts it to
-     * {@link FrameCrypto#OPENED_FRAME} in {@code to}.
+     * Verifies a datagram with the newest or the previous settings, and decrypts it as {@link FrameCrypto#open} does.
      *
      * @param key the sender's session key, or {@code null} for knet's format
      * @return the length of the frame, or -1 if neither accepts the datagram
@@ -95,13 +94,14 @@ public final class FrameSealer {
             final SegmentView from,
             final long offset,
             final int length,
-            final SegmentView to) {
+            final SegmentView to,
+            final long toOffset) {
         final long beginNs = counters.openTime.begin();
         opener = keys.firstOpener();
-        int bytes = tryOpen(key, from, offset, length, to);
+        int bytes = tryOpen(key, from, offset, length, to, toOffset);
         if (bytes < 0 && keys.otherThan(opener) != null) {
             opener = keys.otherThan(opener);
-            bytes = tryOpen(key, from, offset, length, to);
+            bytes = tryOpen(key, from, offset, length, to, toOffset);
         }
         counters.openTime.end(beginNs);
         counters.add(Counter.RX_CRYPT_PACKETS, bytes < 0 ? 0 : 1);
@@ -113,19 +113,14 @@ public final class FrameSealer {
             final SegmentView from,
             final long offset,
             final int length,
-            final SegmentView to) {
+            final SegmentView to,
+            final long toOffset) {
         if (key == null) {
-            return opener.crypto().open(from, offset, length, to);
+            return opener.crypto().open(from, offset, length, to, toOffset);
         }
         return opener.derivation() != null
                         && key.cipher(opener.derivation())
-                                .open(
-                                        from,
-                                        offset,
-                                        offset + header.length,
-                                        length - header.length,
-                                        to,
-                                        FrameCrypto.OPENED_FRAME)
+                                .open(from, offset, offset + header.length, length - header.length, to, toOffset)
                 ? length - SessionDatagram.OVERHEAD
                 : -1;
     }

@@ -2,6 +2,8 @@ package org.gatun.engine.totem.srp.buffer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +12,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.HashSet;
 import java.util.Set;
 import org.gatun.engine.totem.RingCorruptionError;
+import org.gatun.engine.totem.TransportListener.ReceiveBuffer;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
@@ -109,5 +112,40 @@ final class FramePoolTest {
         assertThrows(RingCorruptionError.class, () -> frame.append(new SegmentView(frame.segment()), 0, 128));
         frame.free();
         assertEquals(offset, store.allocate(length).offset());
+    }
+
+    @Test
+    void shouldKeepAReceivedFrameInPlaceAndReceiveTheNextElsewhere() {
+        final FramePool pool = new FramePool(Arena.ofAuto());
+        final ReceiveBuffer buffer = pool.receiveBuffer();
+        assertSame(buffer, pool.receiveBuffer(), "a token leaves the slot unused");
+        buffer.view().putShort(buffer.offset(), Short.reverseBytes((short) TotemHeader.MAGIC));
+        final PooledFrame kept = pool.keep(new Frame().wrap(buffer.view().segment(), buffer.offset(), 100));
+        assertSame(buffer, kept);
+        assertEquals(100, kept.length());
+        assertTrue(kept.isBigEndian());
+        assertNotSame(kept, pool.receiveBuffer());
+        kept.free();
+        assertSame(kept, pool.allocate(100));
+    }
+
+    /** The ring still reads a frame after it has delivered it. */
+    @Test
+    void shouldNotReuseTheReceiveBufferBeforeTheNextDatagram() {
+        final FramePool pool = new FramePool(Arena.ofAuto());
+        final ReceiveBuffer buffer = pool.receiveBuffer();
+        pool.keep(new Frame().wrap(buffer.view().segment(), buffer.offset(), 100))
+                .free();
+        assertNotSame(buffer, pool.allocate(100));
+    }
+
+    @Test
+    void shouldCopyAFrameThatIsOnlyAPartOfTheReceiveBuffer() {
+        final FramePool pool = new FramePool(Arena.ofAuto());
+        final ReceiveBuffer buffer = pool.receiveBuffer();
+        buffer.view().putInt(buffer.offset() + 60, 7);
+        final PooledFrame kept = pool.keep(new Frame().wrap(buffer.view().segment(), buffer.offset() + 20, 100));
+        assertNotSame(buffer, kept);
+        assertEquals(7, kept.getInt(40));
     }
 }

@@ -83,8 +83,11 @@ class CbcHmacCipherTest {
             assertEquals(block + tag, receiver.overhead());
             assertArrayEquals(Arrays.copyOf(frame, length), NativeBytes.open(receiver, sealed));
             sealed[length * 7 % sealedLength] ^= 1;
-            assertEquals(-1, receiver.open(NativeBytes.copyOf(sealed), 0, sealedLength, opened));
-            assertEquals(-1, receiver.open(NativeBytes.copyOf(sealed), 0, length * 5 % sealedLength, opened));
+            assertEquals(-1, receiver.open(NativeBytes.copyOf(sealed), 0, sealedLength, opened, FrameCrypto.HEADROOM));
+            assertEquals(
+                    -1,
+                    receiver.open(
+                            NativeBytes.copyOf(sealed), 0, length * 5 % sealedLength, opened, FrameCrypto.HEADROOM));
         }
     }
 
@@ -110,7 +113,9 @@ class CbcHmacCipherTest {
             final FrameCrypto crypto = create(library, "aes256", "sha256");
             AllocationAssertions.assertNone(() -> {
                 for (int length = 1; length < 2000; length++) {
-                    assertEquals(length, crypto.open(sealed, 1, crypto.seal(sealed, 1, length), opened));
+                    assertEquals(
+                            length,
+                            crypto.open(sealed, 1, crypto.seal(sealed, 1, length), opened, FrameCrypto.HEADROOM));
                 }
             });
         }
