@@ -156,6 +156,7 @@ public final class Engine implements EngineControl {
         housekeeping.addAll(process.agents());
         housekeeping.addAll(live.agents());
         housekeeping.addAll(environment.agents(live::totem, statistics));
+        housekeeping.add(ringAgent::maintainTransport);
         final int cpus = Runtime.getRuntime().availableProcessors();
         final GatunSettings.Idle idle = gatun.idleOn(cpus);
         if (idle != gatun.idle()) {

@@ -21,6 +21,7 @@ final class RingAgent implements Agent, Poller.Source {
     private final GroupLayer groups;
     private final ServiceTimers timers;
     private final ClientServer clients;
+    private long transportDeadlineNs = Long.MAX_VALUE;
 
     RingAgent(
             final RingTransport transport,
@@ -47,16 +48,27 @@ final class RingAgent implements Agent, Poller.Source {
 
     @Override
     public int doWork(final long nowNs) {
-        deliveries.drain();
-        int work = timers.advance(nowNs) + clients.doWork(nowNs);
+        transport.advanceTo(nowNs);
+        deliveries.onEarlyDelivery();
         if (groups.hasCommands()) {
             groups.applyCommands();
         }
-        work += transport.doWork(nowNs) + ring.doWork(nowNs);
+        int work = ring.doWork(nowNs);
         transport.flush();
         if (!deliveries.isEmpty()) {
             deliveries.onEarlyDelivery();
         }
+        // Bookkeeping follows the sends and wake-ups. The next cycle sends the messages that it queues.
+        work += timers.advance(nowNs) + clients.doWork(nowNs);
+        transportDeadlineNs = transport.nextDeadlineNs();
+        return transportDeadlineNs <= nowNs ? work + maintainTransport(nowNs) : work;
+    }
+
+    /** Runs the transport's pings, handshakes and retries. It must also be the last of the housekeeping agents. */
+    int maintainTransport(final long nowNs) {
+        final int work = transport.doWork(nowNs);
+        transport.flush();
+        transportDeadlineNs = transport.nextDeadlineNs();
         return work;
     }
 
@@ -65,7 +77,7 @@ final class RingAgent implements Agent, Poller.Source {
         if (groups.hasCommands() || !deliveries.isEmpty()) {
             return nowNs;
         }
-        final long networkNs = earlier(ring.nextDeadlineNs(nowNs), transport.nextDeadlineNs());
+        final long networkNs = earlier(ring.nextDeadlineNs(nowNs), transportDeadlineNs);
         return earlier(earlier(networkNs, timers.nextDeadlineNs()), clients.nextDeadlineNs(nowNs));
     }
 

@@ -46,8 +46,12 @@ public interface RingTransport extends TotemTransport, TransportControl, AutoClo
      */
     int receive(long data, long nowNs);
 
+    /** Sets the time of the calls that carry none, such as the sends. Call it in each duty cycle. */
+    default void advanceTo(final long nowNs) {}
+
     /**
-     * Runs the tasks that are due. A {@link TransportFailedException} is fatal.
+     * Runs the tasks that are due. Call it after the start, after a wake-up and at {@link #nextDeadlineNs}.
+     * A {@link TransportFailedException} is fatal.
      *
      * @return the amount of work done, or 0 if idle
      */

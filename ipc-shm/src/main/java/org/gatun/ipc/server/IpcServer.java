@@ -265,9 +265,11 @@ public final class IpcServer implements AutoCloseable {
      * the next {@link #doWork}.
      */
     public void wakeClients() {
-        budget.pause();
-        wakePending();
-        budget.pause();
+        if (!wakes.isEmpty()) {
+            budget.pause();
+            wakePending();
+            budget.pause();
+        }
     }
 
     private int wakePending() {

@@ -224,6 +224,11 @@ final class SimKnet extends SimTransport {
     }
 
     @Override
+    public void advanceTo(final long nowNs) {
+        protocol.advanceTo(nowNs);
+    }
+
+    @Override
     public int doWork(final long nowNs) {
         return protocol.doWork(nowNs);
     }

@@ -194,9 +194,18 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
         }
     }
 
+    /** Sets the time of the calls that carry none, such as the sends. */
+    public void advanceTo(final long now) {
+        nowNs = now;
+        monitor.advanceTo(now);
+        if (!sender.isBackPressured()) {
+            resumeNs = now + RESUME_NS;
+        }
+    }
+
     /** Runs the tasks that are due and returns the amount of work done, or 0 if idle. */
     public int doWork(final long now) {
-        nowNs = now;
+        advanceTo(now);
         int work = 0;
         if (!reported && input != null) {
             reported = true;
@@ -217,9 +226,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
         if (quality.doWork(now)) {
             work++;
         }
-        if (!sender.isBackPressured()) {
-            resumeNs = now + RESUME_NS;
-        } else if (resumeNs - now <= 0) {
+        if (sender.isBackPressured() && resumeNs - now <= 0) {
             resumeNs = now + RESUME_NS;
             sender.resume();
             work++;

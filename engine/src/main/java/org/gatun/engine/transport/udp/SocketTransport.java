@@ -139,6 +139,11 @@ public abstract class SocketTransport implements RingTransport {
         return open ? receiveAll(nowNs) : 0;
     }
 
+    @Override
+    public final void advanceTo(final long nowNs) {
+        lastNowNs = nowNs;
+    }
+
     /** Opens or closes the sockets if that is due. */
     @Override
     public final int doWork(final long nowNs) {

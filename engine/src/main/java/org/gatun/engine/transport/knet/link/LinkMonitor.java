@@ -56,6 +56,11 @@ public final class LinkMonitor {
         }
     }
 
+    /** Sets the time of the calls that carry none. */
+    public void advanceTo(final long now) {
+        nowNs = now;
+    }
+
     /** Applies timeouts and sends what is due. Returns false if the deadline has not been reached. */
     public boolean doWork(final long now) {
         nowNs = now;
