@@ -13,6 +13,7 @@ import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
+import org.gatun.engine.totem.srp.ordering.McastSender.SendQueue;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.natives.memory.SegmentView;
@@ -23,14 +24,15 @@ import org.gatun.natives.memory.SegmentView;
  *
  * <p>The ring's events may reach this layer late, but in order. The state of the services chooses the send queue, whatever
  * the ring has installed since. The ring sends only the synchronisation queue, from its installation until
- * {@link #applyCommands} reports the end. No ordinary message can therefore enter or block a synchronisation. As in C
- * corosync, packets that are still in that queue at the end wait for the next synchronisation.
+ * {@link #applyCommands} reports the end. No ordinary message can therefore enter or block a synchronisation. Receivers
+ * reassemble each queue's packets separately, so all fragments of a message must leave through one queue.
  *
  * <pre>
- *  event                                the pending packet goes to  later messages go to
- *  transitional change                  the previous queue          the synchronisation queue
- *  synchronisationComplete              the ordinary queue          the ordinary queue
- *  the same, but the ring has moved on  the synchronisation queue   the ordinary queue
+ *  event                                   unsent packets go to       later messages go to
+ *  transitional change                     the previous queue         the synchronisation queue
+ *  synchronisationComplete                 the ordinary queue         the ordinary queue
+ *  the same, but the ring has moved on     the synchronisation queue  the ordinary queue
+ *  the same, but a message is partly sent  the synchronisation queue  the ordinary queue
  * </pre>
  */
 public final class GroupLayer implements TotemGroupSender, RingListener {
@@ -168,10 +170,13 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
 
     @Override
     public void synchronisationComplete() {
-        if (!servicesRingId.equals(ring.ringId())) {
+        final SendQueue ordinary = ring.sender().queue(false);
+        if (servicesRingId.equals(ring.ringId()) && !packer.isMessagePartlySent()) {
+            ordinary.takeAll(ring.sender().queue(true));
+        } else {
             packer.flush();
         }
-        packer.queue = ring.sender().queue(false);
+        packer.queue = ordinary;
         unpacker.onSynchronisation(false);
         endsSynchronisation = true;
     }

@@ -5,6 +5,7 @@ import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.McastSender.SendQueue;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.natives.memory.SegmentView;
 
@@ -129,6 +130,15 @@ final class MessagePacker {
         } else {
             safe = false;
         }
+    }
+
+    /** Returns whether the next packet to be sent continues a message whose start has been sent. */
+    boolean isMessagePartlySent() {
+        final Frame next = queue.peek();
+        return (next == null
+                        ? continuation
+                        : PacketFormat.continuation(next.view(), next.offset() + McastMessage.LENGTH))
+                != 0;
     }
 
     /** Queues the pending packet, if there is one. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
+import java.util.stream.IntStream;
 import org.gatun.engine.totem.SendQueueLevel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,48 @@ final class GroupLayerTest {
                 }
                 assertEquals(194, sent);
                 node.run(1000);
+            }
+        }
+    }
+
+    @Test
+    void shouldSendWhatIsLeftOfASynchronisationAfterTheOlderMessages() {
+        final int length = 1000;
+        try (SingleNodeRing node = new SingleNodeRing().started()) {
+            node.gather();
+            assertTrue(node.send(MemorySegment.ofArray(new byte[length]), 0, length));
+            node.run(1000);
+            for (int i = 1; i <= 20; i++) {
+                assertTrue(node.send(MemorySegment.ofArray(new byte[length + i]), 0, length + i));
+            }
+            node.completeSynchronisation();
+            node.run(300);
+            assertEquals(
+                    IntStream.rangeClosed(length, length + 20).boxed().toList(),
+                    node.messages.stream().map(message -> message.length).toList());
+        }
+    }
+
+    /** The counts end the token visit before, at and after the last complete packet. */
+    @Test
+    void shouldLoseNothingWhereverASynchronisationEnds() {
+        final MemorySegment message = MemorySegment.ofArray(new byte[160]);
+        for (int count = 130; count <= 200; count += 5) {
+            try (SingleNodeRing node = new SingleNodeRing().started()) {
+                node.gather();
+                node.run(1000);
+                for (int i = 0; i < count; i++) {
+                    assertTrue(node.send(message, 0, 160));
+                }
+                node.runUntilNextPacket();
+                assertTrue(node.send(message, 0, 160));
+                node.completeSynchronisation();
+                node.run(300);
+                node.gather();
+                node.run(1000);
+                assertTrue(node.send(message, 0, 160));
+                node.run(300);
+                assertEquals(count + 2, node.messages.size());
             }
         }
     }

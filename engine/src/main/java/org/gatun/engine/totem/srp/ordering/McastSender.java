@@ -137,7 +137,6 @@ public final class McastSender {
     /** Frames that wait for their sequence numbers. */
     public final class SendQueue {
         private final ArrayDeque<PooledFrame> packets = new ArrayDeque<>(capacity);
-        private int size;
         private int bytes;
 
         /**
@@ -145,7 +144,7 @@ public final class McastSender {
          * the ordinary messages that wait for it may have used up.
          */
         public int available() {
-            final int inQueue = Math.max(0, capacity - size - 2);
+            final int inQueue = Math.max(0, capacity - packets.size() - 2);
             return this == synchronisation
                     ? inQueue
                     : Math.min(inQueue, frames.remaining(McastMessage.LENGTH + netMtu));
@@ -161,14 +160,25 @@ public final class McastSender {
             final int guarantee = isSafe ? McastMessage.SAFE : McastMessage.AGREED;
             McastMessage.write(frame, TotemHeader.NOT_ENCAPSULATED, ring.myId, guarantee);
             packets.addLast(frame);
-            size++;
             bytes += Math.min(frame.capacity(), netMtu);
             ring.counters.mcastTx++;
         }
 
+        /** Returns the next frame to be sent, or {@code null}. */
+        public Frame peek() {
+            return packets.peekFirst();
+        }
+
+        /** Moves all frames of the other queue to the end of this one. */
+        public void takeAll(final SendQueue other) {
+            packets.addAll(other.packets);
+            bytes += other.bytes;
+            other.packets.clear();
+            other.bytes = 0;
+        }
+
         private PooledFrame remove() {
             final PooledFrame frame = packets.removeFirst();
-            size--;
             bytes -= Math.min(frame.capacity(), netMtu);
             return frame;
         }
@@ -225,7 +235,7 @@ public final class McastSender {
             allowed = window;
         }
         cbl = switch (ring.state()) {
-            case OPERATIONAL -> sendQueue().size;
+            case OPERATIONAL -> sendQueue().packets.size();
             case RECOVERY -> recoveryFrames.remaining();
             default -> 0;
         };
@@ -246,7 +256,8 @@ public final class McastSender {
      */
     public int serveRetransmitList(final OrfToken token, final int allowed, final boolean stalled) {
         recoveryFrames.flushed();
-        final int queued = ring.state() == RingState.OPERATIONAL ? sendQueue().size : 0;
+        final int queued =
+                ring.state() == RingState.OPERATIONAL ? sendQueue().packets.size() : 0;
         final boolean isLightSender = queued > 0 && queued <= ring.parameters().maxMessages();
         final int limit = congestion.retransmitLimit(allowed, queued);
         int served = stalled && limit > 0 && !ring.hasCTiming() && serveInSegments(token) ? 1 : 0;
@@ -430,19 +441,20 @@ public final class McastSender {
 
     /** Returns whether anything waits to be sent. */
     public boolean hasBacklog() {
-        return sendQueue().size > 0 || nextRestartLength() > 0;
+        return !sendQueue().packets.isEmpty() || nextRestartLength() > 0;
     }
 
     /** Returns whether more than one packet waits to be sent, or the services are synchronising. */
     public boolean isBusy() {
-        return waitingTransAck || sendQueue().size > 1;
+        return waitingTransAck || sendQueue().packets.size() > 1;
     }
 
     /** Returns an estimate of the sequence numbers that the queued packets need. */
     public int queuedFrames() {
-        final int length =
-                sendQueue().size == 0 ? 0 : sendQueue().packets.getFirst().length();
-        return sendQueue().size + Math.max(0, length - McastMessage.LENGTH - 1) / maxPartLength(length);
+        final int length = sendQueue().packets.isEmpty()
+                ? 0
+                : sendQueue().packets.getFirst().length();
+        return sendQueue().packets.size() + Math.max(0, length - McastMessage.LENGTH - 1) / maxPartLength(length);
     }
 
     /**
@@ -486,7 +498,7 @@ public final class McastSender {
 
     private PooledFrame nextNewMessage() {
         final SendQueue queue = sendQueue();
-        if (queue.size == 0) {
+        if (queue.packets.isEmpty()) {
             return null;
         }
         final int length = queue.packets.getFirst().length();
@@ -586,7 +598,7 @@ public final class McastSender {
      * {@link #sendMessages}.
      */
     public boolean isBacklogEmpty(final OrfToken token) {
-        return token.backlog == pbl && sendQueue().size == 0;
+        return token.backlog == pbl && sendQueue().packets.isEmpty();
     }
 
     /** Returns whether new messages were sent during the last token visit. */
