@@ -210,7 +210,7 @@ public final class Engine implements EngineControl {
         return loop;
     }
 
-    /** Returns the ring. It is confined to the service thread. */
+    /** Returns the ring. It is confined to the ring thread. */
     public SingleRing ring() {
         return ring;
     }

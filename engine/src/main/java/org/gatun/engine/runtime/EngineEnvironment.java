@@ -16,7 +16,7 @@ import org.gatun.engine.worker.BlockingTaskExecutor;
 
 /**
  * The clock, sockets, threads and randomness of an {@link Engine}: those of the operating system, or those of a
- * simulated host. Methods are called on the service thread.
+ * simulated host. Methods are called on the ring thread.
  */
 public interface EngineEnvironment {
     /** Returns the monotonic time in nanoseconds, from an arbitrary origin. */

@@ -16,7 +16,7 @@ import org.gatun.ipc.transport.IpcTransportType;
 
 /**
  * The process that hosts an engine, and the process-wide operations available to it. It is either the daemon
- * ({@code DaemonHost}) or an application ({@link EmbeddedEngine}). Methods are called on the service thread unless
+ * ({@code DaemonHost}) or an application ({@link EmbeddedEngine}). Methods are called on the ring thread unless
  * noted otherwise. The defaults leave the process as it is: no logging setup, black box, watchdog or exit notice.
  */
 public interface EngineHost {
@@ -54,7 +54,7 @@ public interface EngineHost {
         return List.of();
     }
 
-    /** Returns additional housekeeping agents for the service thread. See {@link Agent} for when they run. */
+    /** Returns additional housekeeping agents for the ring thread. See {@link Agent} for when they run. */
     default List<Agent> agents() {
         return List.of();
     }

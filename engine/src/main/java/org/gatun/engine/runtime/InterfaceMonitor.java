@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * interface}. It compares states rather than following events, so changes to other interfaces have no effect and cause
  * no work. A failed check changes nothing.
  *
- * <p>Confined to the service thread. After startup, the kernel is queried on a background thread.
+ * <p>Confined to the ring thread. After startup, the kernel is queried on a background thread.
  */
 final class InterfaceMonitor implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
@@ -82,7 +82,7 @@ final class InterfaceMonitor implements Agent {
         return !checking && periodic ? nextNs : nowNs + MAX_SLEEP_NS;
     }
 
-    /** Returns a task that queries the kernel on any thread, and whose result must run on the service thread. */
+    /** Returns a task that queries the kernel on any thread, and whose result must run on the ring thread. */
     private Supplier<Runnable> beginCheck(final long nowNs) {
         checked = settings.get();
         checking = true;

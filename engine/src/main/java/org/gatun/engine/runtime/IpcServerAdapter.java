@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adapts the IPC server to the services, passing connections and requests to the {@link ClientRequestDispatcher}.
- * Confined to the service thread.
+ * Confined to the ring thread.
  */
 final class IpcServerAdapter implements ClientServer, Poller.Clients {
     private static final Logger LOG = LoggerFactory.getLogger("QB");

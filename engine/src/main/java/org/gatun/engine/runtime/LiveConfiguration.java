@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * {@code logging} key. A change is fully validated before {@link #apply} makes any of it effective. Settings that
  * cannot change at run time keep their values, which is logged.
  *
- * <p>Confined to the service thread. Disk and DNS access runs on a background thread.
+ * <p>Confined to the ring thread. Disk and DNS access runs on a background thread.
  */
 final class LiveConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger("CFG");

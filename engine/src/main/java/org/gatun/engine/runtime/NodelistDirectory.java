@@ -14,7 +14,7 @@ import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkState;
 
 /**
- * A node directory backed by the configured nodelist. Confined to the service thread.
+ * A node directory backed by the configured nodelist. Confined to the ring thread.
  *
  * @param links the status of knet's links, or {@code null} with udpu and udp, which have one link and no link status
  */

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A failed lookup changes nothing.
  * </ol>
  *
- * <p>Confined to the service thread. Lookups run on a background thread, at most once per second for each link.
+ * <p>Confined to the ring thread. Lookups run on a background thread, at most once per second for each link.
  */
 final class PeerAddressMonitor {
     static final long INTERVAL_NS = 1_000_000_000L;

@@ -14,7 +14,7 @@ import org.gatun.ipc.server.ClientSession;
 
 /**
  * The entry point from clients to the services. It authorizes connections, validates and dispatches requests, and sends
- * rejections. Called by the IPC server on the service thread.
+ * rejections. Called by the IPC server on the ring thread.
  */
 public final class ClientRequestDispatcher {
     /** The client may connect. */

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 
-/** The engine operations available to services. Call on the service thread. */
+/** The engine operations available to services. Call on the ring thread. */
 public interface EngineControl {
     /**
      * The result of a reload.
@@ -62,7 +62,7 @@ public interface EngineControl {
      * Reloads the local configuration file and updates cmap and the ring. Asynchronous, because disk and DNS access may
      * block. Reloads run in request order.
      *
-     * @param whenDone receives the result on the service thread
+     * @param whenDone receives the result on the ring thread
      */
     void reload(Consumer<Reload> whenDone);
 

@@ -6,7 +6,7 @@ import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.api.CsError;
 
 /**
- * The operations on the log and the black box that services can request. Call on the service thread. The defaults suit
+ * The operations on the log and the black box that services can request. Call on the ring thread. The defaults suit
  * an embedded engine, whose logging belongs to the application.
  */
 public interface LogControl {

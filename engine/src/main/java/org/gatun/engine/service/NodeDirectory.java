@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * The transport's view of nodes and links. Called on the service thread, but another thread may update the underlying
+ * The transport's view of nodes and links. Called on the ring thread, but another thread may update the underlying
  * state.
  */
 public interface NodeDirectory {

@@ -7,7 +7,7 @@ import org.gatun.ipc.server.ClientSession;
  * (node-to-node) messages and serves local clients.
  *
  * <p>A subclass registers its handlers with the {@link ServiceContext} when it starts, and overrides the hooks it
- * needs. Confined to the service thread.
+ * needs. Confined to the ring thread.
  */
 public abstract class Service {
     final int id;

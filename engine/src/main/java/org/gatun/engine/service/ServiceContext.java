@@ -15,7 +15,7 @@ import org.gatun.ipc.message.RequestHeader;
  * facilities.
  *
  * <p>An executive (node-to-node) message starts with a {@link RequestHeader} whose id is {@code service << 16 |
- * function}. Confined to the service thread.
+ * function}. Confined to the ring thread.
  */
 public final class ServiceContext {
     /** An entry in the table of executive messages, with its {@code runtime.services} counters. */

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Loads the services, dispatches executive messages to them, drives their synchronisation, and stops them in
  * priority order.
  *
- * <p>Confined to the service thread, including the {@link TotemGroupListener} callbacks, the {@link #dispatcher()} and the
+ * <p>Confined to the ring thread, including the {@link TotemGroupListener} callbacks, the {@link #dispatcher()} and the
  * {@link #timers()}.
  */
 public final class ServiceManager implements TotemGroupListener {

@@ -2,7 +2,7 @@ package org.gatun.engine.service;
 
 import org.gatun.engine.totem.RingId;
 
-/** The hooks through which a service synchronises its state after a membership change. Called on the service thread. */
+/** The hooks through which a service synchronises its state after a membership change. Called on the ring thread. */
 public interface SyncService {
     /**
      * Starts synchronisation for a new regular configuration. The arrays are shared and must not be modified.

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Flushes, reopens and dumps the daemon's log without blocking the service thread. A dump of the most recent messages
+ * Flushes, reopens and dumps the daemon's log without blocking the ring thread. A dump of the most recent messages
  * goes to {@code fdata-TIME-PID} in the state directory, and the symlink {@code fdata} points at the newest one, where
  * C corosync's tool expects it.
  */
@@ -143,7 +143,7 @@ final class DaemonLogControl implements LogControl {
         });
     }
 
-    /** A dump requested on the service thread, with the callbacks that wait for it. */
+    /** A dump requested on the ring thread, with the callbacks that wait for it. */
     private static final class Dump {
         private final List<Runnable> waiting = new ArrayList<>();
         private boolean isDone;

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notifies systemd that the engine is ready, retrying until the send succeeds, because systemd kills a service that
- * never reports readiness. Confined to the service thread.
+ * never reports readiness. Confined to the ring thread.
  */
 final class SystemdReadyNotifier implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");

@@ -8,7 +8,7 @@ import org.gatun.engine.worker.BlockingTaskExecutor;
 
 /**
  * A background task whose requests are coalesced. All requests made before a run starts share that run, so at most one
- * run is active and one is queued, however often clients request it. Confined to the service thread.
+ * run is active and one is queued, however often clients request it. Confined to the ring thread.
  */
 public final class CoalescingTask<R> {
     private final BlockingTaskExecutor background;

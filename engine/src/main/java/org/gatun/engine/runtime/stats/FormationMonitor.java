@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks whether a network or host fault prevents the ring from forming, and logs a warning while it does. Confined to
- * the service thread.
+ * the ring thread.
  *
  * @param gathers returns the number of consecutive gather rounds that formed no ring
  * @param failedSends returns the number of consecutive multicasts that the kernel rejected

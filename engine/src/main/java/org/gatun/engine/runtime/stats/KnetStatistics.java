@@ -15,7 +15,7 @@ import org.gatun.engine.worker.Agent;
 
 /**
  * Publishes knet's statistics under {@code stats.knet.}: the totals, and those of each link while it exists. Confined
- * to the service thread.
+ * to the ring thread.
  */
 public final class KnetStatistics implements Agent {
     private static final String PREFIX = "stats.knet.";

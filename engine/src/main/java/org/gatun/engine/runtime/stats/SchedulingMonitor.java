@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that the service thread was not scheduled for most of a token timeout, and reports it in the log, with the
+ * Detects that the ring thread was not scheduled for most of a token timeout, and reports it in the log, with the
  * cause if known, and in {@link SchedulingMisses}. Checks three times per token timeout and does not affect the ring.
  */
 public final class SchedulingMonitor implements Agent {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *  CRYPTO          4      24       16  u32       phase: 1 activate, 2 clean up
  *                          32       24  u64       only from Gatun: the id of the settings that the sender has loaded
  * </pre>
- * Source: corosync exec/cfg.c. Confined to the service thread.
+ * Source: corosync exec/cfg.c. Confined to the ring thread.
  */
 public final class CfgService extends Service {
     /** The id of the cfg service in node-to-node messages. */

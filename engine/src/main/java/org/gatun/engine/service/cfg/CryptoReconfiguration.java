@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>C corosync does not wait for its peers: it switches while others may still be loading, and discards the old
  * settings as soon as its own second message is delivered. This node therefore also switches as soon as any member
- * reports that it has. Confined to the service thread.
+ * reports that it has. Confined to the ring thread.
  */
 final class CryptoReconfiguration {
     /** The id of the settings that a C node has loaded, which it does not report. */

@@ -24,7 +24,7 @@ import org.gatun.ipc.server.UserQuota;
 
 /**
  * The cmap service (id 0): gives local clients access to this node's configuration keys and statistics. Confined to the
- * service thread.
+ * ring thread.
  */
 public final class CmapService extends Service {
     /** The id of the cmap service in node-to-node messages. */

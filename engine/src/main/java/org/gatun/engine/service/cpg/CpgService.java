@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The closed process group service, cpg (id 2). A process joins a group, multicasts to it, and sees messages and
  * membership changes in the same total order as all other members. State changes only on delivery, so it is identical
- * on every node. This class handles the client requests, and does not allocate for a multicast. Confined to the service
+ * on every node. This class handles the client requests, and does not allocate for a multicast. Confined to the ring
  * thread.
  */
 public final class CpgService extends Service {

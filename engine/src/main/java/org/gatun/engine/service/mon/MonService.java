@@ -8,7 +8,7 @@ import org.gatun.natives.linux.HostSyscalls;
 
 /**
  * The resource monitoring service (id 6): publishes memory use and load in local cmap keys. It sends no messages.
- * Confined to the service thread.
+ * Confined to the ring thread.
  */
 public final class MonService extends Service {
     /** The id of the mon service, as in C corosync. */

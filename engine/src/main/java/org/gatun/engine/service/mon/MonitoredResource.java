@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>{@code state}</td><td>string: {@code stopped}, {@code running}, {@code failed}</td></tr> </table>
  *
  * <p>Key changes are handled exactly as in corosync. For example, a deleted limit stays in effect. Confined to the
- * service thread.
+ * ring thread.
  */
 final class MonitoredResource {
     private static final Logger LOGGER = LoggerFactory.getLogger("MON");

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *  LOAD      1  16, or n ≥ 16     16        anything
  * </pre>
  * The size field in a LOAD header is 16 + n, regardless of the actual length. Source: corosync exec/pload.c. Confined
- * to the service thread.
+ * to the ring thread.
  */
 public final class PloadService extends Service {
     /** The id of the pload service in node-to-node messages. */

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The quorum service (id 3): reports the quorum provider's state and the membership to clients. Confined to the service
+ * The quorum service (id 3): reports the quorum provider's state and the membership to clients. Confined to the ring
  * thread.
  */
 public final class QuorumService extends Service implements QuorumCallback, SyncService {

@@ -1,2 +1,2 @@
-/** The statistics map: live values that clients read through cmap. Confined to the service thread. */
+/** The statistics map: live values that clients read through cmap. Confined to the ring thread. */
 package org.gatun.engine.service.stats;

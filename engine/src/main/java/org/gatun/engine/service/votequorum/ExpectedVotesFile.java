@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Persists the highest expected votes ever seen across restarts, in the file {@code ev_tracking} of the state
  * directory: 4 bytes, unsigned, host byte order ({@code exec/votequorum.c}). If there is no state directory or the file
- * is unusable, the value is kept in memory only. Confined to the service thread.
+ * is unusable, the value is kept in memory only. Confined to the ring thread.
  */
 final class ExpectedVotesFile {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's quorum device: its registration, vote and timeouts, and the requests and messages that change them.
- * Confined to the service thread.
+ * Confined to the ring thread.
  */
 final class Qdevice {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");

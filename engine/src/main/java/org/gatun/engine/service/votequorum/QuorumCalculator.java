@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The votequorum arithmetic: computes the votes required for quorum and whether this partition has them. Sends and
- * receives no messages. Confined to the service thread.
+ * receives no messages. Confined to the ring thread.
  */
 final class QuorumCalculator {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");

@@ -13,7 +13,7 @@ import org.gatun.engine.service.ServiceContext;
  *   2  qdevice (un)register 280 u32 operation @16 (1 register, 0 unregister), char[255] name @20
  *   3  qdevice rename       528 char[255] old @16, char[255] new @271
  * </pre>
- * Source: corosync {@code exec/votequorum.c}, 3.1.7. Confined to the service thread.
+ * Source: corosync {@code exec/votequorum.c}, 3.1.7. Confined to the ring thread.
  */
 final class VoteMessages {
     static final int NODE_INFO = 0;

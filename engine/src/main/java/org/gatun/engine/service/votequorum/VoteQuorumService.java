@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The votequorum service (id 5): the quorum provider that decides by counting votes. Confined to the service thread.
+ * The votequorum service (id 5): the quorum provider that decides by counting votes. Confined to the ring thread.
  */
 public final class VoteQuorumService extends Service implements QuorumCalculator.Listener, SyncService {
     /** The id of the votequorum service in node-to-node messages. */

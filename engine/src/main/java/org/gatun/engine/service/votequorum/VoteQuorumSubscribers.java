@@ -9,7 +9,7 @@ import org.gatun.ipc.message.VoteQuorumMessages;
 import org.gatun.ipc.server.ClientSession;
 
 /**
- * The clients subscribed to votequorum notifications. Encodes and sends their events. Confined to the service thread.
+ * The clients subscribed to votequorum notifications. Encodes and sends their events. Confined to the ring thread.
  */
 final class VoteQuorumSubscribers {
     private record Tracker(ClientSession session, long context) {}

@@ -6,7 +6,7 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
 import org.gatun.ipc.server.ClientSession;
 
-/** Handles the client requests that read and set votes. Confined to the service thread. */
+/** Handles the client requests that read and set votes. Confined to the ring thread. */
 final class VoteRequestHandler {
     private final QuorumCalculator count;
     private final VoteMessages messages;

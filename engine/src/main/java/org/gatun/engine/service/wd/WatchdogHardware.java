@@ -1,7 +1,7 @@
 package org.gatun.engine.service.wd;
 
 /**
- * The host operations used by the watchdog service: the watchdog device, reboot and power-off. Called on the service
+ * The host operations used by the watchdog service: the watchdog device, reboot and power-off. Called on the ring
  * thread.
  */
 interface WatchdogHardware {

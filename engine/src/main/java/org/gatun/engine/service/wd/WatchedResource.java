@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * fails if its owner reports failure in {@code state}, or is more than half a period late in updating
  * {@code last_updated}.
  *
- * <p>As in corosync, {@code poll_period} is read only when the resource is created. Confined to the service thread.
+ * <p>As in corosync, {@code poll_period} is read only when the resource is created. Confined to the ring thread.
  */
 final class WatchedResource {
     private static final Logger LOGGER = LoggerFactory.getLogger("WD");

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * The watchdog service (id 7): keeps the watchdog device alive while the supervised resources are healthy. A resource's
  * {@code recovery} key selects the action on failure: {@code watchdog} and {@code quit} stop the keep-alives,
  * {@code reboot} reboots immediately, {@code shutdown} powers off immediately, and any other value does nothing.
- * Confined to the service thread.
+ * Confined to the ring thread.
  */
 public final class WdService extends Service {
     /** The id of the watchdog service, as in C corosync. */

@@ -11,7 +11,7 @@ import org.gatun.natives.memory.SegmentView;
 /**
  * Splits packets into messages and reassembles fragmented ones. Each sender has two fragment chains, one for
  * synchronisation and one for regular traffic. A packet's position in the total order determines its chain, so the end
- * of synchronisation must be reported before the next packet. Confined to the service thread.
+ * of synchronisation must be reported before the next packet. Confined to the ring thread.
  */
 final class MessageUnpacker {
     private final TotemGroupListener listener;

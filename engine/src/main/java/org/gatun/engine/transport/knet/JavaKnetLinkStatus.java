@@ -16,7 +16,7 @@ import org.gatun.engine.transport.knet.link.PeerLink;
 
 /**
  * The {@link KnetLinkStatusSource} view of the Java knet implementation. As in libknet, the local node has a loopback
- * link that is always up. The service thread reads state that the ring thread writes.
+ * link that is always up. Confined to the ring thread.
  */
 final class JavaKnetLinkStatus implements KnetLinkStatusSource {
     /** The MTU that libknet reports for the loopback link. */

@@ -9,8 +9,7 @@ import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.knet.KnetStats;
 
 /**
- * The {@link KnetLinkStatusSource} view of libknet's link state and statistics. Used by the service thread, except for
- * {@link #clear} and the lifecycle calls from {@link LibknetTransport}.
+ * The {@link KnetLinkStatusSource} view of libknet's link state and statistics. Confined to the ring thread.
  */
 final class LibknetLinkStatus implements KnetLinkStatusSource {
     private final KnetStats linkStats = KnetStats.ofLink(Arena.ofAuto());
