@@ -20,7 +20,8 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
     private static final String BUSY_POLL_US = "50";
     private static final String ISOLATED = "sys/devices/system/cpu/isolated";
     private static final String ONLINE = "sys/devices/system/cpu/online";
-    private static final String NO_CARD = "run this command as root while the engine uses a network card";
+    private static final String NO_CARD =
+            "give the engine a link on a physical network card, and run this command as root";
 
     /**
      * Returns all tunables with their current state on this host.
