@@ -94,6 +94,10 @@ final class DeliveryQueue implements RingListener {
 
     @Override
     public void onEarlyDelivery() {
+        drainAndWakeClients();
+    }
+
+    void drainAndWakeClients() {
         drain();
         clients.wakeClients();
     }

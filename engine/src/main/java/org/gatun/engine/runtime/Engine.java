@@ -156,6 +156,7 @@ public final class Engine implements EngineControl {
         housekeeping.addAll(process.agents());
         housekeeping.addAll(live.agents());
         housekeeping.addAll(environment.agents(live::totem, statistics));
+        // Last, because it also reads the transport's deadline, which the others may change.
         housekeeping.add(ringAgent::maintainTransport);
         final int cpus = Runtime.getRuntime().availableProcessors();
         final GatunSettings.Idle idle = gatun.idleOn(cpus);

@@ -49,14 +49,14 @@ final class RingAgent implements Agent, Poller.Source {
     @Override
     public int doWork(final long nowNs) {
         transport.advanceTo(nowNs);
-        deliveries.onEarlyDelivery();
+        deliveries.drainAndWakeClients();
         if (groups.hasCommands()) {
             groups.applyCommands();
         }
         int work = ring.doWork(nowNs);
         transport.flush();
         if (!deliveries.isEmpty()) {
-            deliveries.onEarlyDelivery();
+            deliveries.drainAndWakeClients();
         }
         // Bookkeeping follows the sends and wake-ups. The next cycle sends the messages that it queues.
         work += timers.advance(nowNs) + clients.doWork(nowNs);

@@ -194,7 +194,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
         }
     }
 
-    /** Sets the time of the calls that carry none, such as the sends. */
+    /** Sets the time of the calls that carry none, such as the sends. Back pressure that they meet counts from it. */
     public void advanceTo(final long now) {
         nowNs = now;
         monitor.advanceTo(now);

@@ -1,6 +1,7 @@
 package org.gatun.engine.transport.knet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
@@ -8,7 +9,9 @@ import java.util.List;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.CountingTransportListener;
+import org.gatun.engine.transport.knet.crypto.FrameCrypto;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
@@ -42,5 +45,10 @@ class FrameReceiverTest {
                             "WARN rx: Packet rejected from 127.0.0.3:5405 (1 similar messages suppressed)"),
                     log.take());
         }
+    }
+
+    @Test
+    void shouldDecryptWithinTheHeadroomOfAReceiveBuffer() {
+        assertTrue(FrameCrypto.HEADROOM + KnetFrame.PAYLOAD <= TransportListener.ReceiveBuffer.HEADROOM);
     }
 }

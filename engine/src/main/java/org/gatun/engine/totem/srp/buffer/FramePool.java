@@ -25,7 +25,7 @@ public final class FramePool {
     /** The smallest slot size in bytes, which holds the frame of one Ethernet packet. */
     public static final int SMALL_SLOT = 1536;
 
-    private static final int ALIGNMENT = ReceiveBuffer.HEADROOM;
+    private static final int ALIGNMENT = 64;
     private static final int LARGEST_SLOT = FRAME_MAX + ALIGNMENT;
     private static final int BLOCK_BYTES = 4 * LARGEST_SLOT;
     /** The frames that are longer than a small slot. Small ones are bounded by the windows and queues that hold them. */
@@ -43,6 +43,7 @@ public final class FramePool {
         classes = IntStream.iterate(SMALL_SLOT, size -> size / 2 < LARGEST_SLOT, size -> 2 * size)
                 .mapToObj(size -> new SlotClass(Math.min(size, LARGEST_SLOT)))
                 .toArray(SlotClass[]::new);
+        check(classes[0].headroom >= ReceiveBuffer.HEADROOM, "a transport stays within its slot");
         receiving = allocate(0);
     }
 
