@@ -200,6 +200,18 @@ final class FencingDeadlineTest {
         }
     }
 
+    /** Its probes would make the others wait for joins that it does not send. */
+    @Test
+    void shouldSendNoProbesUntilItHasReportedItsOwnRing() {
+        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+            final ScriptedNode node = evictNode1(cluster);
+            cluster.runUntil("a ring of one", 2 * deadlineMs(cluster), all -> node.operational(1));
+            final int from = cluster.wire.size();
+            cluster.run(deadlineMs(cluster));
+            assertEquals(0, SlowPathTest.probeTimes(cluster, from, 1).length);
+        }
+    }
+
     /** Node 1 would ignore the joins of a gather, and so only stall the others. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

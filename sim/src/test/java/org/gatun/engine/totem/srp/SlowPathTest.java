@@ -77,8 +77,13 @@ final class SlowPathTest {
         cluster.run(5000);
         final int from = cluster.wire.size();
         cluster.run(120 * 136);
+        return probeTimes(cluster, from, 1);
+    }
+
+    /** Returns the times in nanoseconds of a node's probes, from an index of the wire on. */
+    static long[] probeTimes(final ScriptedRing cluster, final int from, final int nodeId) {
         return cluster.sent(from, TotemHeader.HOLD_CANCEL).stream()
-                .filter(sent -> sent.from() == 1 && isProbe(sent.bytes()))
+                .filter(sent -> sent.from() == nodeId && isProbe(sent.bytes()))
                 .mapToLong(ScriptedRing.Sent::timeNs)
                 .toArray();
     }
@@ -91,6 +96,20 @@ final class SlowPathTest {
         return bytes[3] == TotemHeader.HOLD_CANCEL
                 && ExtensionEnvelope.frameType(new Frame().wrap(MemorySegment.ofArray(bytes), 0, bytes.length))
                         == ExtensionEnvelope.PROBE;
+    }
+
+    /** A link needs 16 probes for its final rating, which must precede the timeout. */
+    @Test
+    void shouldProbeAtTheFullRateUntilASlowPathIsRated() {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            cluster.run(20_000);
+            final int from = cluster.wire.size();
+            cluster.queueingNs = (to, bytes) -> 200 * MS;
+            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+            cluster.runUntil("a ring of two", 20_000, all -> all.node(1).operational(1, 2));
+            assertEquals(
+                    136, intervals(probeTimes(cluster, from, 1)).limit(15).max().orElseThrow() / MS);
+        }
     }
 
     /** One probe in eight is lost in one direction, so the link is still usable. */
@@ -187,6 +206,10 @@ final class SlowPathTest {
                     ? 600 * MS
                     : bytes[3] == TotemHeader.JOIN && to.id != 1 ? 3000 * MS : 0;
             cluster.node(1).ring.forceGather();
+            cluster.runUntil("a recovery", 60_000, all -> all.node(2).ring.state() == RingState.RECOVERY);
+            final int from = cluster.wire.size();
+            cluster.run(1000);
+            assertEquals(0, probeTimes(cluster, from, 2).length, "node 2 has fallen back too");
             assertNextViewIsOfAll(cluster);
         }
     }

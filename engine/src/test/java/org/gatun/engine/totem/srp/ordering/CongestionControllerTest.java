@@ -188,7 +188,7 @@ class CongestionControllerTest {
             nowNs += tokenLost ? 865_000_000 : 1_000_000;
             feedback(true, tokenLost);
         }
-        assertTrue(sent > 1000L * receiveBufferBytes * 17 / 20, "sent=" + sent);
+        assertTrue(sent > 1000L * receiveBufferBytes * 9 / 10, "sent=" + sent);
     }
 
     @Test
