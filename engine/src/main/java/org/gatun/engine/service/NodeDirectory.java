@@ -3,10 +3,7 @@ package org.gatun.engine.service;
 import java.net.InetAddress;
 import java.util.List;
 
-/**
- * The transport's view of nodes and links. Called on the ring thread, but another thread may update the underlying
- * state.
- */
+/** The transport's view of nodes and links. Confined to the ring thread. */
 public interface NodeDirectory {
     /**
      * A local interface or link.

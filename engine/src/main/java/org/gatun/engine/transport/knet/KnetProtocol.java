@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * One node of the knet protocol, driven by {@link #onDatagram}, {@link #doWork} and the ring's sends. Any of these may
  * change {@link #nextDeadlineNs}. Link state selects links and is never reported to the ring.
  *
- * <p>Confined to the ring thread, except for {@link #keyRotation} and {@link #knetLinks}. Allocates nothing per message
+ * <p>Confined to the ring thread, except for {@link #keyRotation}. Allocates nothing per message
  * unless compression is on.
  */
 public class KnetProtocol implements TotemTransport, TransportControl, AutoCloseable {

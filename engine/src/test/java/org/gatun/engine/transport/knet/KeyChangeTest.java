@@ -3,6 +3,7 @@ package org.gatun.engine.transport.knet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
@@ -12,7 +13,9 @@ import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KeyRotation;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.libknet.KnetNode;
+import org.gatun.natives.memory.SegmentView;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,10 +105,11 @@ final class KeyChangeTest {
         assertTrue(fast.reachesPeer() && slow.reachesPeer());
     }
 
-    private final class Node implements TransportListener {
+    private final class Node implements TransportListener, TransportListener.ReceiveBuffer {
         final List<Integer> received = new ArrayList<>();
         final KnetProtocol knet;
         private final FakeNetwork network = new FakeNetwork();
+        private final SegmentView slot = new SegmentView(Arena.ofAuto().allocate(HEADROOM + KnetFrame.DATAGRAM_MAX));
         private final int id;
 
         Node(final int id, final String key) {
@@ -174,7 +178,23 @@ final class KeyChangeTest {
         }
 
         @Override
+        public ReceiveBuffer receiveBuffer(final int length) {
+            return this;
+        }
+
+        @Override
+        public SegmentView view() {
+            return slot;
+        }
+
+        @Override
+        public long offset() {
+            return HEADROOM;
+        }
+
+        @Override
         public void onFrame(final MemorySegment segment, final long offset, final int length, final long now) {
+            assertEquals(slot.segment().address() + HEADROOM, segment.address() + offset, "decrypted into the slot");
             received.add((int) segment.get(ValueLayout.JAVA_BYTE, offset + MARK));
         }
 

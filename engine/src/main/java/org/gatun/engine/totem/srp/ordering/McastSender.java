@@ -451,9 +451,8 @@ public final class McastSender {
 
     /** Returns an estimate of the sequence numbers that the queued packets need. */
     public int queuedFrames() {
-        final int length = sendQueue().packets.isEmpty()
-                ? 0
-                : sendQueue().packets.getFirst().length();
+        final Frame first = sendQueue().peek();
+        final int length = first == null ? 0 : first.length();
         return sendQueue().packets.size() + Math.max(0, length - McastMessage.LENGTH - 1) / maxPartLength(length);
     }
 
