@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +104,39 @@ class KnetReloadTest {
                 assertTrue(elapsedMs < tokenMs / 5, () -> elapsedMs + " ms\n" + cluster.diagnosis());
             }
             awaitLog(cluster, "crypto reconfigured on index 1");
+        }
+    }
+
+    /** The node with libknet takes 200 ms to open its file, which is hundreds of rotations. */
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"CGL", "CL"})
+    void shouldKeepTheRingWhenLibknetLoadsTheKeyLate(final String letters) throws IOException, InterruptedException {
+        TestPrerequisite.require(TestPrerequisite.STRACE);
+        final EngineMix mix = new EngineMix(letters);
+        try (Cluster cluster = new Cluster(mix, ENCRYPTED.withTokenMs(5000), 7).start();
+                CpgRecorderGroup marks = new CpgRecorderGroup(cluster, "marks").join(mix.nodeIds())) {
+            final EngineUnderTest slow = cluster.engines().get(letters.indexOf('L'));
+            final String ring = cluster.status(1).orElseThrow().ringId();
+            final Process strace = new ProcessBuilder(
+                            "strace",
+                            "-f",
+                            "-o/dev/null",
+                            "-P" + slow.configuration(),
+                            "-einject=openat:delay_enter=200ms",
+                            "-p" + slow.pid())
+                    .start();
+            try {
+                final String line = strace.errorReader().readLine();
+                assertTrue(line.contains("attached"), line);
+                for (final List<String> keys : List.of(List.of("k3y-", "n3w-"), List.of("n3w-", "k3y-"))) {
+                    reload(cluster, text -> text.replace(keys.getFirst(), keys.getLast()));
+                    awaitRollOver(marks, keys.getLast());
+                    assertEquals(ring, cluster.status(1).orElseThrow().ringId(), cluster::diagnosis);
+                }
+                awaitLog(cluster, "crypto reconfigured on index 1");
+            } finally {
+                strace.destroyForcibly().waitFor();
+            }
         }
     }
 

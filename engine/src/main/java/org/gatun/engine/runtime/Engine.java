@@ -278,7 +278,7 @@ public final class Engine implements EngineControl {
 
     @Override
     public void reload(final Consumer<Reload> whenDone) {
-        live.reload(result -> {
+        live.reload(environment.nanoTime(), result -> {
             environment.onReload(live.totem());
             whenDone.accept(result);
         });

@@ -147,9 +147,14 @@ final class LiveConfiguration {
     }
 
     /** Reloads the file after any pending reloads. */
-    void reload(final Consumer<EngineControl.Reload> whenDone) {
+    void reload(final long nowNs, final Consumer<EngineControl.Reload> whenDone) {
         waiting.add(whenDone);
         if (waiting.size() == 1) {
+            // Queued reloads do not defer the token again, or a hung disk could use up its timeout.
+            final KeyRotation keyRotation = transport.keyRotation();
+            if (keyRotation != null && !keyRotation.followsPredecessor()) {
+                ring.deferToken(nowNs);
+            }
             readFile();
         }
     }
@@ -233,7 +238,9 @@ final class LiveConfiguration {
         keys.put(IN_PROGRESS, NO);
         changing = false;
         waiting.remove().accept(new EngineControl.Reload(status, newCryptoId));
-        if (!waiting.isEmpty()) {
+        if (waiting.isEmpty()) {
+            ring.resumeToken();
+        } else {
             readFile();
         }
     }

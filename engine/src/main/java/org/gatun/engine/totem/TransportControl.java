@@ -20,6 +20,11 @@ public interface TransportControl {
      */
     default void onTokenOverdue() {}
 
+    /** Returns whether the transport has loaded a key, and will not use it before the peers' reports are delivered. */
+    default boolean awaitsKeyActivation() {
+        return false;
+    }
+
     /**
      * Returns how many bytes a peer can safely buffer before it next reads from the network. This is a local estimate
      * that assumes all hosts are alike.

@@ -24,6 +24,9 @@ public interface KeyRotation {
      */
     default void prepare(final CryptoSettings requested) {}
 
+    /** Returns whether the transport switches to the loaded settings by itself when a token arrives under them. */
+    boolean followsPredecessor();
+
     /** Starts accepting frames under the given settings as well. Outgoing frames still use the current settings. */
     LoadResult load(CryptoSettings requested);
 

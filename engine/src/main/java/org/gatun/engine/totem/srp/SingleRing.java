@@ -292,6 +292,7 @@ public final class SingleRing implements TransportListener {
             case RingTimers.LOSS_RECOVERY -> onLossRecoveryTimer(nowNs);
             case RingTimers.HOLD_RETRANSMIT -> tokenHandler.onHoldTimer(nowNs);
             case RingTimers.PACING -> tokenHandler.onPacingTimer(nowNs);
+            case RingTimers.TOKEN_DEFERRAL -> resumeToken();
             case RingTimers.MERGE_DETECT -> tokenHandler.onMergeTimer(nowNs);
             case RingTimers.CONFIRMATION -> tokenHandler.onConfirmationTimer();
             case RingTimers.ROTATION_CHECK -> tokenHandler.onRotationCheckTimer(nowNs);
@@ -401,6 +402,24 @@ public final class SingleRing implements TransportListener {
     /** Returns the Totem parameters in effect. */
     public TotemParameters parameters() {
         return ring.parameters();
+    }
+
+    /**
+     * Keeps the token from leaving this node until {@link #resumeToken}, or for a fifth of the token timeout, which is
+     * about the default token hold. To the protocol this is a network delay. It has no effect without a C member.
+     *
+     * <p>C corosync discards an old key on its second token visit after a reload. It assumes that no member passes
+     * the token before it has loaded the new key.
+     */
+    public void deferToken(final long nowNs) {
+        if (ring.hasCMember()) {
+            ring.timers.arm(RingTimers.TOKEN_DEFERRAL, ring.parameters().tokenLossMs() / 5, nowNs);
+        }
+    }
+
+    /** Ends the effect of {@link #deferToken}, if it has any. */
+    public void resumeToken() {
+        ring.lastToken.resume();
     }
 
     /** Replaces the Totem parameters. Each timer uses the new values when it is next armed. */

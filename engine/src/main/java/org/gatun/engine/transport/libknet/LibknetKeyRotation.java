@@ -94,6 +94,12 @@ final class LibknetKeyRotation implements KeyRotation {
         use(loaded());
     }
 
+    /** libknet does not report which slot has decrypted a packet. */
+    @Override
+    public boolean followsPredecessor() {
+        return false;
+    }
+
     @Override
     public boolean isActivated() {
         return activeSlot == loaded();

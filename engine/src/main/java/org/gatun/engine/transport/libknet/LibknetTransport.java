@@ -226,6 +226,11 @@ public final class LibknetTransport implements RingTransport {
     }
 
     @Override
+    public boolean awaitsKeyActivation() {
+        return !keyRotation.isActivated();
+    }
+
+    @Override
     public void flush() {
         channel.flush();
     }

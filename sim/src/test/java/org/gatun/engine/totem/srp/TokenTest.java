@@ -58,6 +58,54 @@ final class TokenTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldDeferTheTokenUntilItIsResumedOrForAFifthOfItsTimeout(final boolean resumes) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
+            cluster.node(1).capabilities.clear();
+            form(cluster);
+            final ScriptedNode node = cluster.node(2);
+            final int from = cluster.wire.size();
+            node.ring.deferToken(node.nowNs());
+            cluster.node(3).send(1);
+            cluster.run(resumes ? 10 : node.parameters.token() / 5 - 1);
+            assertEquals(List.of(), cluster.sent(from, TotemHeader.MCAST));
+            if (resumes) {
+                node.ring.resumeToken();
+            }
+            cluster.run(2);
+            assertEquals(1, cluster.sent(from, TotemHeader.MCAST).size());
+            cluster.run(2L * node.parameters.token());
+            assertEquals(List.of(), cluster.sent(from, TotemHeader.JOIN));
+        }
+    }
+
+    @Test
+    void shouldRequestMissingMessagesWithADeferredToken() {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
+            cluster.node(1).capabilities.clear();
+            form(cluster);
+            cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 3;
+            cluster.node(3).ring.deferToken(cluster.node(3).nowNs());
+            cluster.node(2).send(1);
+            cluster.run(10);
+            final int from = cluster.wire.size();
+            cluster.node(3).ring.resumeToken();
+            assertEquals(1, cluster.sent(from, TotemHeader.ORF_TOKEN).getFirst().orfToken().entries);
+        }
+    }
+
+    @Test
+    void shouldNotDeferTheTokenWithoutACMember() {
+        try (ScriptedRing cluster = ringWithoutReservations()) {
+            final int from = cluster.wire.size();
+            cluster.node(2).ring.deferToken(cluster.node(2).nowNs());
+            cluster.node(3).send(1);
+            cluster.run(2);
+            assertEquals(1, cluster.sent(from, TotemHeader.MCAST).size());
+        }
+    }
+
     @Test
     void shouldSuppressMergeDetectUnderBackPressure() {
         try (ScriptedRing cluster = ring(0)) {

@@ -9,6 +9,7 @@ import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.OldRingState;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
@@ -210,7 +211,7 @@ public final class ReceiveWindow {
         int requests = 0;
         for (int i = 1; i <= range && token.entries < OrfToken.ENTRIES_MAX && queue.inRange(myAru + i); i++) {
             final int seq = myAru + i;
-            if (!queue.contains(seq) && queue.miss(seq) >= misses && requests < requestLimit) {
+            if (!queue.contains(seq) && (queue.miss(seq) >= misses || isChangingKey()) && requests < requestLimit) {
                 requests++;
                 lastRequested = seq;
                 if (!token.requests(seq)) {
@@ -221,6 +222,15 @@ public final class ReceiveWindow {
         requestLimit = requests > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
                 ? Math.max(REQUESTS_MIN, requestLimit / 2)
                 : OrfToken.ENTRIES_MAX;
+    }
+
+    /**
+     * Returns whether missing messages may have been sent under a key that this node had not loaded yet. A C node must
+     * retransmit those on its next visit, because it then discards the old key.
+     */
+    private boolean isChangingKey() {
+        return ring.timers.isArmed(RingTimers.TOKEN_DEFERRAL)
+                || ring.hasCMember() && ring.network.awaitsKeyActivation();
     }
 
     /** Stops delivery at this node's messages in a range of numbers, above all earlier ranges, until {@link #acknowledge}. */

@@ -83,12 +83,28 @@ public final class LastToken {
         send();
     }
 
+    /** Ends a deferral, and sends the token if it has waited for that. */
+    public void resume() {
+        ring.timers.cancel(RingTimers.TOKEN_DEFERRAL);
+        if (isUnsent()) {
+            send();
+        }
+    }
+
+    private boolean isUnsent() {
+        return state == TokenState.PASSED && !wasSent && ring.state() == RingState.OPERATIONAL;
+    }
+
     /** Sends or retransmits the token, after the multicasts that the transport has queued. */
     public void send() {
         if (state == TokenState.NONE) {
             return;
         }
         enter(TokenState.PASSED);
+        if (ring.timers.isArmed(RingTimers.TOKEN_DEFERRAL) && isUnsent()) {
+            ring.transport.flush();
+            return;
+        }
         if (wasSent) {
             OrfToken.countDelay(stored);
             if (lowersAru) {

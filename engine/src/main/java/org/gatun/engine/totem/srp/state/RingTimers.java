@@ -18,7 +18,8 @@ public final class RingTimers {
     public static final int PACING = 13;
     public static final int ROTATION_CHECK = 14;
     public static final int FENCING = 15;
-    static final int COUNT = 16;
+    public static final int TOKEN_DEFERRAL = 16;
+    static final int COUNT = 17;
 
     private final long[] deadlines = new long[COUNT];
     private int armed;

@@ -148,6 +148,11 @@ public final class KeyRing implements KeyRotation {
     }
 
     @Override
+    public boolean followsPredecessor() {
+        return true;
+    }
+
+    @Override
     public boolean isActivated() {
         return sealsWithNewest;
     }
@@ -167,10 +172,8 @@ public final class KeyRing implements KeyRotation {
         return sending().crypto();
     }
 
-    /** Also called by the thread that reads the statistics, which may see a half-finished {@link #cleanUp}. */
     private Slot sending() {
-        final Slot before = previous;
-        return sealsWithNewest || before == null ? newest : before;
+        return sealsWithNewest ? newest : previous;
     }
 
     /** Returns the derivation for outgoing frames, or {@code null} if they cannot use session keys. */
