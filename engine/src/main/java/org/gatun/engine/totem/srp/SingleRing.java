@@ -292,7 +292,7 @@ public final class SingleRing implements TransportListener {
             case RingTimers.LOSS_RECOVERY -> onLossRecoveryTimer(nowNs);
             case RingTimers.HOLD_RETRANSMIT -> tokenHandler.onHoldTimer(nowNs);
             case RingTimers.PACING -> tokenHandler.onPacingTimer(nowNs);
-            case RingTimers.TOKEN_DEFERRAL -> resumeToken();
+            case RingTimers.TOKEN_DEFERRAL -> tokenHandler.onDeferralTimer(nowNs);
             case RingTimers.MERGE_DETECT -> tokenHandler.onMergeTimer(nowNs);
             case RingTimers.CONFIRMATION -> tokenHandler.onConfirmationTimer();
             case RingTimers.ROTATION_CHECK -> tokenHandler.onRotationCheckTimer(nowNs);
@@ -417,9 +417,11 @@ public final class SingleRing implements TransportListener {
         }
     }
 
-    /** Ends the effect of {@link #deferToken}, if it has any. */
+    /** Makes the next {@link #doWork} end the effect of {@link #deferToken}, if it has any. */
     public void resumeToken() {
-        ring.lastToken.resume();
+        if (ring.timers.isArmed(RingTimers.TOKEN_DEFERRAL)) {
+            ring.timers.arm(RingTimers.TOKEN_DEFERRAL, 0, ring.counters.lastTokenRxNs);
+        }
     }
 
     /** Replaces the Totem parameters. Each timer uses the new values when it is next armed. */

@@ -17,7 +17,6 @@ import org.gatun.engine.totem.srp.state.TokenState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.HoldCancelMessage;
-import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.MergeDetectMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
@@ -33,7 +32,19 @@ final class TokenHandler implements OrfTokenSource {
         /** Something was queued, and the next {@link #doWork} acts on it. */
         NEW,
         /** Something waits for a token visit or a grant. */
-        WAITING
+        WAITING,
+        /** Like {@link #NEW}, but a service needs a token visit, and is told of its end. */
+        NEW_CALLBACK,
+        /** That service waits for the visit. */
+        WAITING_CALLBACK;
+
+        boolean isNew() {
+            return this == NEW || this == NEW_CALLBACK;
+        }
+
+        boolean hasCallback() {
+            return this == NEW_CALLBACK || this == WAITING_CALLBACK;
+        }
     }
 
     private final RingContext ring;
@@ -77,14 +88,7 @@ final class TokenHandler implements OrfTokenSource {
     /** Time since which the aru has been stalled. */
     private long aruSinceNs;
 
-    private boolean callbackRequested;
-
-    /** Whether the representative probably holds the token or soon will, so that a sender must cancel the hold. */
-    private boolean holdExpected;
-
     private Demand demand = Demand.NONE;
-    /** Whether any member has sent a hold cancel, or an early request, since the last token visit. */
-    private boolean requested;
 
     TokenHandler(
             final RingContext ring,
@@ -110,8 +114,7 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     void requestCallback() {
-        requestSend();
-        callbackRequested = true;
+        demand = demand.hasCallback() ? demand : Demand.NEW_CALLBACK;
     }
 
     @Override
@@ -119,7 +122,6 @@ final class TokenHandler implements OrfTokenSource {
         myTokenSeq = ring.firstSeq() - 1;
         seqUnchanged = 0;
         aruCount = 0;
-        holdExpected = false;
         reservations.beginRing();
     }
 
@@ -145,7 +147,7 @@ final class TokenHandler implements OrfTokenSource {
         token.reservations.clear();
         token.delays = ring.hasCTiming() ? 0 : 1;
         token.retransFlg = recovery.announceRetransmission() ? 1 : 0;
-        lastToken.store(ring.successor(), token.encoded, token.encode(ring.myId));
+        lastToken.store(token, token.aru);
         ring.tokenTimers.arm(nowNs);
         lastToken.send();
         timeRotation(nowNs);
@@ -177,11 +179,9 @@ final class TokenHandler implements OrfTokenSource {
         detectIdle(nowNs);
         // No member can send with a parked token, so its rotations do not show that the ring is idle.
         seqUnchanged = token.parked ? 0 : seqUnchanged;
-        final int limit = ring.parameters().seqnoUnchangedConst();
-        // The representative may hold the token on this rotation.
-        holdExpected = seqUnchanged >= limit;
-        final boolean isHolder = seqUnchanged > limit && ring.isRep();
+        final boolean isHolder = seqUnchanged > ring.parameters().seqnoUnchangedConst() && ring.isRep();
         if (!isOurs) {
+            lastToken.expectHold(isRingIdle());
             heartbeat(!isHolder, nowNs);
             return;
         }
@@ -205,6 +205,11 @@ final class TokenHandler implements OrfTokenSource {
         return ring.state() == RingState.OPERATIONAL || ring.state() == RingState.RECOVERY;
     }
 
+    /** Returns whether C corosync's rules let the representative hold the token on this rotation. */
+    private boolean isRingIdle() {
+        return seqUnchanged >= ring.parameters().seqnoUnchangedConst();
+    }
+
     private void detectIdle(final long nowNs) {
         if (token.seq == lastSeq) {
             if (!ring.timers.isArmed(RingTimers.MERGE_DETECT)) {
@@ -225,6 +230,8 @@ final class TokenHandler implements OrfTokenSource {
      * @param isHolder whether the ring is idle and this node should hold the token
      */
     private void accept(final boolean isHolder, final long nowNs) {
+        final boolean wasRequested = lastToken.state() == TokenState.REQUESTED;
+        boolean holdExpected = isRingIdle();
         lastToken.enter(TokenState.VISITING);
         visitsSinceCheck++;
         ring.counters.tokenReceived(nowNs, token.backlog);
@@ -240,8 +247,7 @@ final class TokenHandler implements OrfTokenSource {
         lastDelays = token.delays;
 
         ring.lossRecovery.onToken(token.delays, nowNs);
-        final boolean mayPark = reservations.beginVisit(token, isBusy(), nowNs) && !requested;
-        requested = false;
+        final boolean mayPark = reservations.beginVisit(token, isBusy(), nowNs) && !wasRequested;
         int allowed = sender.allowed(token);
         if (token.entries > 0) {
             ring.trace.retransmitList(token.entrySeq, token.entries);
@@ -274,6 +280,7 @@ final class TokenHandler implements OrfTokenSource {
         final boolean idleHold = isHolder && holdExpected;
         final int holdMs = parks || idleHold ? holdMs(nowNs) : paceMs(nowNs);
         final boolean hold = parks || idleHold || holdMs > 0;
+        final boolean hasCallback = demand.hasCallback();
         if (parks) {
             reservations.park(token);
         }
@@ -290,21 +297,16 @@ final class TokenHandler implements OrfTokenSource {
             lastAru = ring.firstSeq();
             acknowledgements.chooseWitnesses();
         }
-        if (reservations.isParked()) {
-            holdExpected = hold || !ring.isRep();
-        }
+        lastToken.expectHold(reservations.isParked() ? !ring.isRep() : holdExpected);
         timeRotation(nowNs);
-        deliverAndReport();
+        deliverAndReport(hasCallback);
         heartbeat(!hold, nowNs);
         if (reservations.isParked()) {
             scheduleProbe(nowNs);
-            return;
-        }
-        if (isProgress && isRepairing(retransmitted) && !sender.hasSentNew()) {
+        } else if (isProgress && isRepairing(retransmitted) && !sender.hasSentNew()) {
             // The representative may not know that another member is waiting.
             cancelHold(nowNs);
-        }
-        if (ring.state() == RingState.RECOVERY && token.retransFlg == 0 && token.aru == token.seq) {
+        } else if (ring.state() == RingState.RECOVERY && token.retransFlg == 0 && token.aru == token.seq) {
             // Recovery needs only a few more idle rotations, and a small seqno_unchanged_const would hold them up.
             cancelHold(nowNs);
         }
@@ -355,7 +357,7 @@ final class TokenHandler implements OrfTokenSource {
         if (!ring.isRep() || isConfirmed() && !isUrgent) {
             return;
         }
-        if (lastToken.state() == TokenState.PASSED) {
+        if (lastToken.state().isPassed()) {
             if (mayRetransmitEarly()) {
                 ring.lossRecovery.start(nowNs);
             }
@@ -395,7 +397,7 @@ final class TokenHandler implements OrfTokenSource {
     void onPacingTimer(final long nowNs) {
         if (lastToken.state() == TokenState.PACING) {
             sender.beginBurst();
-            continueVisit(nowNs);
+            continueVisit(false, nowNs);
         }
     }
 
@@ -449,12 +451,11 @@ final class TokenHandler implements OrfTokenSource {
         return ends;
     }
 
-    private void deliverAndReport() {
+    private void deliverAndReport(final boolean hasCallback) {
         if (ring.state() == RingState.OPERATIONAL) {
             receiveWindow.deliver();
         }
-        if (callbackRequested) {
-            callbackRequested = false;
+        if (hasCallback) {
             ring.listener.onTokenSent();
         }
     }
@@ -466,12 +467,8 @@ final class TokenHandler implements OrfTokenSource {
         // Nothing has been delivered since the visit began, so the services have not packed a message that this would
         // miss.
         demand = reservations.isParked() && sender.hasBacklog() ? Demand.NEW : Demand.NONE;
-        lastToken.store(ring.successor(), token.encoded, token.encode(ring.myId));
-        if (ring.state() == RingState.OPERATIONAL
-                && ring.hasCMember()
-                && SequenceNumbers.less(receiveWindow.safeEnd(), token.aru)) {
-            lastToken.lowerAruOnRetransmit(receiveWindow.safeEnd());
-        }
+        final boolean isMixed = ring.state() == RingState.OPERATIONAL && ring.hasCMember();
+        lastToken.store(token, isMixed ? receiveWindow.safeEnd() : token.aru);
         // Local delivery is faster than a network send, so it goes first unless a node with a backlog waits for the
         // token.
         if (ring.state() == RingState.OPERATIONAL && sender.isBacklogEmpty(token)) {
@@ -491,12 +488,9 @@ final class TokenHandler implements OrfTokenSource {
      * while a member lacks a message, because those holds are short and the ring is waiting.
      */
     private void timeRotation(final long nowNs) {
-        if (lastToken.state() != TokenState.PASSED) {
-            return;
-        }
-        if (!holdExpected && mayRetransmitEarly()) {
+        if (lastToken.state() == TokenState.PASSED && mayRetransmitEarly()) {
             ring.lossRecovery.startRotation(token.delays, nowNs);
-        } else if (awaitsRetransmission() && !reservations.isParked()) {
+        } else if (lastToken.state().isPassed() && awaitsRetransmission() && !reservations.isParked()) {
             ring.lossRecovery.start(nowNs);
         }
     }
@@ -521,9 +515,10 @@ final class TokenHandler implements OrfTokenSource {
      * expect that. It gets one only after a request, because the message that follows restarts every count.
      */
     void onTokenLate() {
-        if (lastToken.state() != TokenState.PASSED) {
+        if (!lastToken.state().isPassed()) {
             return;
         }
+        final boolean requested = lastToken.state() == TokenState.REQUESTED;
         ring.network.onLossSuspected();
         // Members that expect the token to be parked run no timer, so only a request makes them retransmit it. The
         // retransmission below changes the stored token's rotations.
@@ -544,17 +539,17 @@ final class TokenHandler implements OrfTokenSource {
         if (waits && (!ring.hasCTiming() || !ring.isRep() || !requested)) {
             sendHoldCancel();
         }
-        holdExpected = !waits;
+        lastToken.expectHold(!waits);
     }
 
     /** Returns whether {@link #doWork} is due. */
     boolean hasWork() {
-        return demand == Demand.NEW || acknowledgements.areDue();
+        return demand.isNew() || acknowledgements.areDue();
     }
 
     /** Acts on {@link #requestSend}, after the caller has queued its messages, and sends acknowledgements. */
     void doWork(final long nowNs) {
-        if (demand == Demand.NEW) {
+        if (demand.isNew()) {
             send(nowNs);
         }
         if (acknowledgements.areDue()) {
@@ -563,12 +558,12 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     private void send(final long nowNs) {
-        demand = Demand.WAITING;
+        demand = demand.hasCallback() ? Demand.WAITING_CALLBACK : Demand.WAITING;
         if (!reservations.isParked()) {
             cancelHold(nowNs);
             return;
         }
-        final boolean isServed = reservations.send(nowNs) && !callbackRequested;
+        final boolean isServed = reservations.send(nowNs) && !demand.hasCallback();
         if (isServed && !sender.hasBacklog()) {
             demand = Demand.NONE;
         }
@@ -595,8 +590,10 @@ final class TokenHandler implements OrfTokenSource {
     /**
      * Continues the visit of a token that has waited here. No other member has seen this token yet, so to them it is
      * still the same visit, and the token timeout keeps running from its start.
+     *
+     * @param isIdle whether nothing waits for this rotation, so that it need not be timed
      */
-    private void continueVisit(final long nowNs) {
+    private void continueVisit(final boolean isIdle, final long nowNs) {
         final boolean wasHeld = lastToken.state().isHeld();
         lastToken.enter(TokenState.VISITING);
         if (ring.state() != RingState.OPERATIONAL || !lastToken.decodeInto(token)) {
@@ -605,7 +602,7 @@ final class TokenHandler implements OrfTokenSource {
         }
         ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
         ring.listener.onTokenReceived();
-        final boolean isIdle = isConfirmed() && holdExpected;
+
         if (token.parked) {
             reservations.continueVisit(token, isBusy(), nowNs);
             lastSeq = token.seq;
@@ -615,13 +612,11 @@ final class TokenHandler implements OrfTokenSource {
             sendMessages(Math.max(0, sender.allowed(token) - sent), sent, wasHeld, nowNs);
         }
         updateAru();
-        // If the visit sent nothing, the token will be held again.
-        holdExpected = token.parked
-                ? isIdle
-                : seqUnchanged > ring.parameters().seqnoUnchangedConst() && sender.sentOnVisit() == 0;
+        final boolean hasCallback = demand.hasCallback();
         endBurst(nowNs);
+        lastToken.expectHold(token.parked && isIdle);
         timeRotation(nowNs);
-        deliverAndReport();
+        deliverAndReport(hasCallback);
         heartbeat(true, nowNs);
     }
 
@@ -662,15 +657,23 @@ final class TokenHandler implements OrfTokenSource {
 
     /** Ends an expected token hold: by continuing the visit if the token is parked here, or with a hold cancel. */
     private void cancelHold(final long nowNs) {
-        if (!holdExpected) {
-            return;
-        }
-        holdExpected = false;
         if (holdsParkedToken()) {
-            continueVisit(nowNs);
-        } else {
+            continueVisit(false, nowNs);
+        } else if (mayBeHeld()) {
+            lastToken.expectHold(false);
             sendHoldCancel();
         }
+    }
+
+    /** Returns whether the next visit may need a hold cancel. A new message wakes a ring whose token is not parked. */
+    private boolean mayBeHeld() {
+        return switch (lastToken.state()) {
+            case NONE, VISITING, PACING, PASSED -> false;
+            // A delay that protects a C member is not cancelled.
+            case HELD, HELD_IDLE, DEFERRED -> isRingIdle() || ring.state() == RingState.RECOVERY;
+            case HOLD_EXPECTED, REQUESTED ->
+                reservations.isParked() || !SequenceNumbers.less(lastSeq, receiveWindow.highSeq());
+        };
     }
 
     private void sendHoldCancel() {
@@ -680,10 +683,7 @@ final class TokenHandler implements OrfTokenSource {
 
     /** Handles a new frame of this ring, after it has been stored. */
     void onMessage(final Frame frame, final long nowNs) {
-        if (!reservations.isParked() && SequenceNumbers.less(lastSeq, McastMessage.seq(frame))) {
-            // The sender has woken the ring, so the token will arrive without a hold cancel.
-            holdExpected = false;
-        }
+
         if (reservations.onMessage(frame)) {
             skipAndDeliver(nowNs);
         }
@@ -703,9 +703,9 @@ final class TokenHandler implements OrfTokenSource {
         if (reservations.isParked()) {
             reservations.onRequest(frame);
             skipAndDeliver(nowNs);
-        } else {
+        } else if (lastToken.state().isPassed()) {
             // The request has overtaken the token, which must make another rotation.
-            requested = true;
+            lastToken.enter(TokenState.REQUESTED);
         }
     }
 
@@ -725,7 +725,6 @@ final class TokenHandler implements OrfTokenSource {
         if (reservations.isParked()) {
             reservations.onConfirmationTimer();
             if (!ring.isRep()) {
-                holdExpected = false;
                 sendHoldCancel();
             }
         }
@@ -745,8 +744,7 @@ final class TokenHandler implements OrfTokenSource {
         // Under back pressure, a token that follows multicasts waits for its timer.
         final boolean blocked = state == TokenState.HELD && ring.transport.isBackPressured();
         if (holdsParkedToken()) {
-            holdExpected = false;
-            continueVisit(nowNs);
+            continueVisit(false, nowNs);
             ring.timers.arm(RingTimers.TOKEN_RETRANSMIT, ring.parameters().tokenRetransmit(), nowNs);
             return;
         }
@@ -754,11 +752,13 @@ final class TokenHandler implements OrfTokenSource {
             sendToken(nowNs);
         }
 
-        if (!requested && isInRing() && mayRetransmitEarly()) {
-            // Only the first request resets the backoff, or two waiting nodes would keep resetting each other's.
-            ring.lossRecovery.restart(nowNs);
+        // Only the first request resets the backoff, or two waiting nodes would keep resetting each other's.
+        if (state != TokenState.REQUESTED && lastToken.state().isPassed()) {
+            lastToken.enter(TokenState.REQUESTED);
+            if (isInRing() && mayRetransmitEarly()) {
+                ring.lossRecovery.restart(nowNs);
+            }
         }
-        requested = true;
     }
 
     private boolean holdsParkedToken() {
@@ -839,10 +839,19 @@ final class TokenHandler implements OrfTokenSource {
 
     void onHoldTimer(final long nowNs) {
         if (holdsParkedToken()) {
-            continueVisit(nowNs);
+            continueVisit(isConfirmed(), nowNs);
         } else if (isInRing() && lastToken.state().isHeld()) {
             lastToken.send();
             if (awaitsRetransmission()) {
+                ring.lossRecovery.start(nowNs);
+            }
+        }
+    }
+
+    void onDeferralTimer(final long nowNs) {
+        if (lastToken.state() == TokenState.DEFERRED && ring.state() == RingState.OPERATIONAL) {
+            lastToken.send();
+            if (mayRetransmitEarly()) {
                 ring.lossRecovery.start(nowNs);
             }
         }

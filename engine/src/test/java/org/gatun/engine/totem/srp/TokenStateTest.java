@@ -18,12 +18,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TokenStateTest {
     @ParameterizedTest
     @CsvSource({
-        "NONE,      VISITING",
-        "VISITING,  NONE VISITING PACING HELD HELD_IDLE PASSED",
-        "PACING,    VISITING PASSED",
-        "HELD,      VISITING PASSED",
-        "HELD_IDLE, VISITING PASSED",
-        "PASSED,    VISITING PASSED"
+        "NONE,          VISITING",
+        "VISITING,      NONE VISITING PACING HELD HELD_IDLE DEFERRED PASSED",
+        "PACING,        VISITING DEFERRED HOLD_EXPECTED",
+        "HELD,          VISITING DEFERRED HOLD_EXPECTED",
+        "HELD_IDLE,     VISITING DEFERRED HOLD_EXPECTED",
+        "DEFERRED,      VISITING DEFERRED HOLD_EXPECTED",
+        "PASSED,        VISITING PASSED HOLD_EXPECTED REQUESTED",
+        "HOLD_EXPECTED, VISITING PASSED HOLD_EXPECTED REQUESTED",
+        "REQUESTED,     VISITING REQUESTED"
     })
     void shouldAllowOnlyTheDocumentedTransitions(final TokenState from, final String targets) {
         assertEquals(

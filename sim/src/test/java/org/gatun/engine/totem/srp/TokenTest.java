@@ -91,6 +91,7 @@ final class TokenTest {
             cluster.run(10);
             final int from = cluster.wire.size();
             cluster.node(3).ring.resumeToken();
+            cluster.run(1);
             assertEquals(1, cluster.sent(from, TotemHeader.ORF_TOKEN).getFirst().orfToken().entries);
         }
     }

@@ -13,10 +13,6 @@ public final class LastToken {
     private final RingContext ring;
     private final Frame stored;
     private int target;
-    private boolean wasSent;
-    /** Whether retransmitted copies carry {@link #retransmitAru}. */
-    private boolean lowersAru;
-
     private int retransmitAru;
     private TokenState state = TokenState.NONE;
 
@@ -50,19 +46,17 @@ public final class LastToken {
         token.copyTo(stored, 0, tokenLength);
         stored.setLength(tokenLength);
         target = to;
-        wasSent = false;
-        lowersAru = false;
     }
 
     /**
-     * Lowers the aru in retransmitted copies of the stored ORF token. C corosync frees messages before it discards a
-     * duplicate, and so takes two copies for the two rotations which prove that all members have a message.
+     * Stores an ORF token for the successor.
      *
-     * @param aru the sequence number up to which all members are known to have every message
+     * @param maxAru the highest aru of a retransmitted copy. C corosync frees messages before it discards a duplicate,
+     *     and so takes two copies for the two rotations which prove that all members have a message.
      */
-    public void lowerAruOnRetransmit(final int aru) {
-        lowersAru = true;
-        retransmitAru = aru;
+    public void store(final OrfToken token, final int maxAru) {
+        store(ring.successor(), token.encoded, token.encode(ring.myId));
+        retransmitAru = maxAru;
     }
 
     /** Decodes the stored token, which must be an ORF token; returns false if it is malformed. */
@@ -83,16 +77,11 @@ public final class LastToken {
         send();
     }
 
-    /** Ends a deferral, and sends the token if it has waited for that. */
-    public void resume() {
-        ring.timers.cancel(RingTimers.TOKEN_DEFERRAL);
-        if (isUnsent()) {
-            send();
+    /** Records whether the representative is expected to hold a token that was passed, unless it has been requested. */
+    public void expectHold(final boolean isExpected) {
+        if (state == TokenState.PASSED || state == TokenState.HOLD_EXPECTED) {
+            enter(isExpected ? TokenState.HOLD_EXPECTED : TokenState.PASSED);
         }
-    }
-
-    private boolean isUnsent() {
-        return state == TokenState.PASSED && !wasSent && ring.state() == RingState.OPERATIONAL;
     }
 
     /** Sends or retransmits the token, after the multicasts that the transport has queued. */
@@ -100,18 +89,16 @@ public final class LastToken {
         if (state == TokenState.NONE) {
             return;
         }
-        enter(TokenState.PASSED);
-        if (ring.timers.isArmed(RingTimers.TOKEN_DEFERRAL) && isUnsent()) {
+        if (state.isPassed()) {
+            OrfToken.countDelay(stored);
+            OrfToken.lowerAru(stored, retransmitAru, ring.myId);
+        } else if (ring.timers.isArmed(RingTimers.TOKEN_DEFERRAL) && ring.state() == RingState.OPERATIONAL) {
+            enter(TokenState.DEFERRED);
             ring.transport.flush();
             return;
+        } else {
+            enter(state == TokenState.VISITING ? TokenState.PASSED : TokenState.HOLD_EXPECTED);
         }
-        if (wasSent) {
-            OrfToken.countDelay(stored);
-            if (lowersAru) {
-                OrfToken.lowerAru(stored, retransmitAru, ring.myId);
-            }
-        }
-        wasSent = true;
         if (stored.type() == TotemHeader.ORF_TOKEN) {
             ring.counters.orfTokenTx++;
         }

@@ -184,10 +184,12 @@ public final class OrfToken {
         return token.type() == TotemHeader.ORF_TOKEN ? LENGTH + token.getInt(ENTRIES) * ENTRY_LENGTH : token.length();
     }
 
-    /** Lowers the aru in a token that this node has encoded. Only the given node may raise it again. */
+    /** Limits the aru in a frame that this node has encoded, if it is an ORF token. Only the given node may raise it. */
     public static void lowerAru(final Frame token, final int aru, final int nodeId) {
-        token.putInt(ARU, aru);
-        token.putInt(ARU_ADDR, nodeId);
+        if (token.type() == TotemHeader.ORF_TOKEN && SequenceNumbers.less(aru, token.getInt(ARU))) {
+            token.putInt(ARU, aru);
+            token.putInt(ARU_ADDR, nodeId);
+        }
     }
 
     public void removeEntry(final int index) {
