@@ -1,6 +1,7 @@
 package org.gatun.engine.totem.srp;
 
 import java.util.Arrays;
+import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
@@ -17,7 +18,7 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
  * header shows that. Its sender's delivery stops at it until one of these happens:
  * <ul>
  * <li>All of the sender's <em>witnesses</em> have acknowledged it, or a later one. They are its predecessors in the ring,
- * as many as it needs to be quorate without a quorum device. A node that has no quorum to lose needs none.
+ * as many as it needs to be the only quorum, without a quorum device. A node that has no quorum to lose needs none.
  * <li>The token has made a whole rotation since it was sent.
  * <li>A new ring is installed; see {@link org.gatun.engine.totem.TotemGroupListener#onUnacknowledgedMessages}.
  * </ul>
@@ -60,7 +61,7 @@ final class Acknowledgements {
         final NodeSet partition = new NodeSet();
         partition.add(ring.myId);
         witnesses.clear();
-        for (int distance = 1; distance < members.size() && !ring.keepsQuorum(partition); distance++) {
+        for (int distance = 1; distance < members.size() && !isEnough(partition); distance++) {
             final int predecessor = members.get(Math.floorMod(position - distance, members.size()));
             partition.add(predecessor);
             witnesses.add(predecessor);
@@ -73,11 +74,18 @@ final class Acknowledgements {
         for (int distance = 1; distance < members.size(); distance++) {
             final int successor = members.get((position + distance) % members.size());
             partition.add(successor);
-            if (ring.keepsQuorum(partition)) {
+            if (isEnough(partition)) {
                 break;
             }
             witnessed.add(successor);
         }
+    }
+
+    /** Returns whether these members are quorate and the others are not. With {@code two_node}, both can be. */
+    private boolean isEnough(final NodeSet partition) {
+        final NodeSet others = new NodeSet();
+        others.setDifference(ring.members(), partition);
+        return ring.quorumRule() == QuorumRule.NONE || ring.keepsQuorum(partition) && !ring.keepsQuorum(others);
     }
 
     // ---- the sender

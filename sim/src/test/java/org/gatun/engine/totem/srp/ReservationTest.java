@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
@@ -243,9 +244,27 @@ final class ReservationTest {
     }
 
     @Test
-    void shouldNotWaitIfItIsQuorateAlone() {
+    void shouldWaitIfEitherOfTwoNodesIsQuorateAlone() {
         try (ScriptedRing cluster = ring(2)) {
             cluster.nodes.forEach(node -> node.ring.updateQuorumRule(new FencingDeadlineTest.Majority(1, 0)));
+            takeTurns(cluster, 2, 2, 2, 2);
+            assertEquals(1, countAcknowledgements(cluster, 2));
+
+            cluster.node(2).takeEvents();
+            cluster.loss = hop -> true;
+            cluster.node(2).send(1);
+            cluster.run(IDLE_MS);
+            assertEquals(List.of(), cluster.node(2).events);
+        }
+    }
+
+    @Test
+    void shouldNotWaitIfOnlyItIsQuorateAlone() {
+        try (ScriptedRing cluster = ring(2)) {
+            cluster.nodes.forEach(node -> node.ring.updateQuorumRule(
+                    partition -> IntStream.of(partition).anyMatch(id -> id == 2)
+                            ? QuorumRule.Outcome.UNCHANGED
+                            : QuorumRule.Outcome.LOST));
             takeTurns(cluster, 2, 2, 2, 2);
             assertEquals(1, hops(cluster, 2));
             assertFalse(cluster.wire.stream().anyMatch(sent -> isAcknowledgement(sent.bytes())));
