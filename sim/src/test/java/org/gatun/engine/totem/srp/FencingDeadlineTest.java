@@ -410,6 +410,48 @@ final class FencingDeadlineTest {
         }
     }
 
+    /** Nodes 2 and 3 evict node 1 and crash. They return, and cannot say that they have been quorate. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDeferAMergeAfterAPauseIfTheEvictorHasRestarted(final boolean asCorosync) {
+        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+            sendUnacknowledged(cluster);
+            pauseBehindACut(cluster, 1);
+            cluster.run(deadlineMs(cluster));
+            cluster.node(2).kill();
+            cluster.node(3).kill();
+            if (asCorosync) {
+                cluster.node(2).capabilities.clear();
+            }
+            cluster.node(2).start();
+            cluster.node(3).start();
+            cluster.run(100);
+
+            defersMerge(cluster, new int[] {1, 2, 3}, 1);
+            assertEquals(List.of(1), cluster.node(1).views.getFirst().members());
+        }
+    }
+
+    /** Node 1 cannot have been evicted unnoticed: it has not been paused, or the others are back too soon. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldMergeAtOnceWithRestartedNodesUnlessItMayHaveMissedItsEviction(final boolean pauses) {
+        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+            sendUnacknowledged(cluster);
+            cluster.node(2).kill();
+            cluster.node(3).kill();
+            if (pauses) {
+                cluster.node(1).pause();
+                cluster.run(cluster.node(1).parameters.token());
+                cluster.node(1).resume(false);
+                cluster.node(3).start();
+            }
+            cluster.node(2).start();
+
+            assertFalse(defersMerge(cluster, pauses ? new int[] {1, 2, 3} : new int[] {1, 2}));
+        }
+    }
+
     /** Until the device has decided, a ring of node 1 alone would compete with node 2 for its vote. */
     @ParameterizedTest
     @CsvSource({"true, true, true", "true, false, false", "false, true, false"})

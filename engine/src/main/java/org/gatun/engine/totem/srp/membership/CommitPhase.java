@@ -77,11 +77,16 @@ public final class CommitPhase {
 
     /**
      * Gives up the quorum if a later ring has been quorate without this node's last messages. Its clients would otherwise
-     * take their delivery for completed writes. Nothing but the other members can show that: this node's clock may have
-     * been stopped, and a later ring may still be waiting for a quorum device.
+     * take their delivery for completed writes. The other members prove that, whatever this node's clock shows.
+     *
+     * <p>A member that has restarted names no quorate ring, nor does a token that has passed a C node. After a long pause,
+     * this node then assumes the worst, unless a ring of its own could take a quorum device's vote from the others.
      */
     private void deferMergeIfEvicted(final long nowNs) {
-        if (Arrays.stream(token.quorateSeq, 0, token.members.size()).anyMatch(seq -> seq > quorateSeq)
+        final boolean isInDoubt =
+                deadline.mayHaveMissedEviction(nowNs) && !ring.quorumRule().hasDevice();
+        if (Arrays.stream(token.quorateSeq, 0, token.members.size())
+                        .anyMatch(seq -> seq > quorateSeq || seq == 0 && isInDoubt)
                 && recovery.holdsEvents()) {
             ring.trace.mergeDeferred();
             deadline.expire(nowNs);

@@ -67,6 +67,9 @@ public final class FencingDeadline {
 
     private State state = State.STOPPED;
 
+    /** When the last token of the working ring arrived. */
+    private long workingNs;
+
     private long deadlineNs;
     /** When the next check is due. A late check reveals a pause of this process. */
     private long checkNs;
@@ -95,6 +98,7 @@ public final class FencingDeadline {
             presentUntilNs[i] = nowNs;
             sharedSeq[i] = ring.seq();
         }
+        workingNs = ring.counters.lastTokenRxNs;
         deadlineNs = lastTokenNs + timeoutNs();
         scheduleCheck(nowNs);
     }
@@ -182,6 +186,13 @@ public final class FencingDeadline {
         for (int i = 0; i < ring.newMembers().size(); i++) {
             setPresent(ring.newMembers().get(i), true, arrivalNs);
         }
+    }
+
+    /** Returns whether others have had the time to evict this node, while a pause kept it from timing out with them. */
+    boolean mayHaveMissedEviction(final long nowNs) {
+        return nowNs - workingNs
+                        >= ring.detector.timeoutNs() - ring.parameters().hold() * NANOS_PER_MS
+                && ring.pauseDetector.hasResumedSince(workingNs);
     }
 
     /** Gives up the quorum without waiting for the deadline. */

@@ -5,19 +5,26 @@ package org.gatun.engine.totem.srp.state;
  * are stale. A pause shows as an overdue periodic tick. Confined to the ring thread.
  */
 public final class PauseDetector {
-    /** Number of ticks per token timeout. */
+    /** Number of ticks per token timeout, as in C corosync. */
     private static final int TICKS = 5;
 
     private final RingContext ring;
     private long tickNs;
     /** Length of the pause detected by the last tick, or 0 if that tick was on time. */
     private long detectedPauseNs;
+    /** When the last pause ended, or else when this detector started. */
+    private long resumedNs;
 
     PauseDetector(final RingContext ring) {
         this.ring = ring;
     }
 
     public void start(final long nowNs) {
+        resumedNs = nowNs;
+        scheduleTick(nowNs);
+    }
+
+    private void scheduleTick(final long nowNs) {
         restart(nowNs);
         ring.timers.arm(RingTimers.PAUSE, ring.parameters().token() / TICKS, nowNs);
     }
@@ -31,12 +38,17 @@ public final class PauseDetector {
         if (detectedPauseNs > 0) {
             ring.trace.pauseEnded(detectedPauseNs / 1_000_000);
         }
-        start(nowNs);
+        scheduleTick(nowNs);
     }
 
     /** Returns the length of the pause that has just ended, or 0 if there was none above the threshold. */
     public long pauseNs(final long nowNs) {
         return ifAboveThreshold(Math.max(nowNs - tickNs, detectedPauseNs));
+    }
+
+    /** Returns whether a pause that has been noticed ended after the given time. */
+    public boolean hasResumedSince(final long sinceNs) {
+        return resumedNs - sinceNs > 0;
     }
 
     private long ifAboveThreshold(final long ns) {
@@ -45,6 +57,7 @@ public final class PauseDetector {
 
     /** Restarts the measurement from now. A pause that a tick has already detected is kept. */
     public void restart(final long nowNs) {
+        resumedNs = ifAboveThreshold(nowNs - tickNs) > 0 ? nowNs : resumedNs;
         tickNs = nowNs;
     }
 
