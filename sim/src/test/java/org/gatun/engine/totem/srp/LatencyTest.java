@@ -105,6 +105,25 @@ final class LatencyTest {
         }
     }
 
+    /** If rotations with a retransmission counted, each timeout would lengthen the next, up to a median of 0.9 s. */
+    @Test
+    void shouldKeepTheProbeTimeoutShortWhenAMixedRingLosesManyTokens() {
+        try (ScriptedRing cluster = ring(3, 100, 1)) {
+            final Random random = new Random(2);
+            cluster.loss = hop -> hop.from() != 1 && hop.type() == TotemHeader.ORF_TOKEN && random.nextInt(100) < 15;
+
+            assertAtMost(10_000, measure(cluster, 50, false).all, 50);
+        }
+    }
+
+    /** The load makes the ring alternate between both orderings. An ignored request would cost two probe timeouts. */
+    @Test
+    void shouldServeARequestThatOvertakesTheToken() {
+        try (ScriptedRing cluster = ring(8, 100)) {
+            assertAtMost(1200, measure(cluster, 5000, false).all, 99);
+        }
+    }
+
     /** Only the hops that Gatun nodes send on can be repaired early, and a C sender may not know that it waits. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})

@@ -118,6 +118,20 @@ final class PacingTest {
         }
     }
 
+    /** One burst takes at most the queue's 5 ms, and the rotation 1.5 ms. */
+    @Test
+    void shouldNotPaceWhileAnotherNodeKeepsSending() {
+        form(100, 64, 500, 0);
+        flood(1000);
+        int late = 0;
+        for (int i = 0; i < 100; i++) {
+            assertTrue(send(1));
+            flood(7);
+            late += sent[1] == delivered[3][1] ? 0 : 1;
+        }
+        assertTrue(late <= 10, "late: " + late);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void shouldLoseNothingIfARingChangesDuringAPacedVisit(final int gatheringNode) {
