@@ -55,6 +55,7 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
  * </pre>
  */
 public final class SingleRing implements TransportListener {
+    /** Bounds the work of one cycle. What remains is done in the next, so the value does not affect the protocol. */
     private static final int LOOPBACK_BATCH = 32;
 
     private final RingContext ring;

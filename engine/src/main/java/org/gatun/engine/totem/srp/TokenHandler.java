@@ -47,6 +47,17 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
+    /**
+     * After this many visits without progress of the aru, a retransmission has failed. It takes two visits to request a
+     * message, one to retransmit it, and one to raise the aru.
+     */
+    private static final int STALLED_VISITS = 4;
+    /**
+     * The visits in which both the usual member and the predecessor try twice to retransmit a message. Token holds are
+     * limited so that these visits together take no longer than the message has already been missing.
+     */
+    private static final int RETRANSMIT_VISITS = 4 * STALLED_VISITS;
+
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
     private final McastSender sender;
@@ -61,13 +72,6 @@ final class TokenHandler implements OrfTokenSource {
     private int myTokenSeq = -1;
 
     private int lastSeq;
-    /**
-     * Number of visits in which a lost message is requested, retransmitted and confirmed. Token holds are limited so
-     * that these visits together take no longer than the message has already been missing.
-     */
-    private static final int RETRANSMIT_VISITS = 16;
-    /** After this many visits without progress of the aru, retransmissions of the missing message have failed. */
-    private static final int STALLED_VISITS = 4;
 
     /** Consecutive visits on which the token's seq was unchanged. */
     private int seqUnchanged;
@@ -379,7 +383,7 @@ final class TokenHandler implements OrfTokenSource {
      */
     private boolean leavesRequestsToPredecessor() {
         return ring.offers(ProtocolExtension.FAST_RETRANSMIT)
-                && aruCount / (2 * STALLED_VISITS) % 2 == 1
+                && aruCount / (RETRANSMIT_VISITS / 2) % 2 == 1
                 && token.aruAddr != ring.successor();
     }
 

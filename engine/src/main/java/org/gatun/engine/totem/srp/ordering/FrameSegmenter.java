@@ -33,7 +33,9 @@ public final class FrameSegmenter {
     private static final int POSITION = LENGTH + Integer.BYTES;
     private static final int BYTES = POSITION + Integer.BYTES;
 
+    /** The largest initial window of RFC 3390, which any queue that carries TCP is expected to hold. */
     private static final int SEGMENTS_PER_VISIT = 4;
+    /** The Ethernet MTU, so that jumbo frames do not enlarge that burst. */
     private static final int MAX_SEGMENT_LENGTH = 1500;
 
     private final RingContext ring;

@@ -29,8 +29,8 @@ public final class ReceiveWindow {
     /** The numbers at the start of the window, which are stored even if the pool is full. It could not drain otherwise. */
     private static final int ALWAYS_STORED = 64;
 
-    /** The least {@link #requestLimit}. */
-    private static final int REQUESTS_MIN = 4;
+    /** The least {@link #requestLimit}: the run of requests from which a sender recognises a tail drop. */
+    private static final int REQUESTS_MIN = HybridCongestionController.TAIL_DROP_RUN;
 
     final RecoveryFrames recoveryFrames;
 
@@ -205,13 +205,11 @@ public final class ReceiveWindow {
     public void extendRetransmitList(final OrfToken token) {
         final SortQueue queue = current();
         final int range = token.seq - myAru;
-        final int misses = ring.offers(ProtocolExtension.FAST_RETRANSMIT) && !ring.network.usesIpMulticast()
-                ? Math.min(UNICAST_MISSES, ring.parameters().missCountConst())
-                : ring.parameters().missCountConst();
+        final int misses = missesBeforeRequest();
         int requests = 0;
         for (int i = 1; i <= range && token.entries < OrfToken.ENTRIES_MAX && queue.inRange(myAru + i); i++) {
             final int seq = myAru + i;
-            if (!queue.contains(seq) && (queue.miss(seq) >= misses || isChangingKey()) && requests < requestLimit) {
+            if (!queue.contains(seq) && queue.miss(seq) >= misses && requests < requestLimit) {
                 requests++;
                 lastRequested = seq;
                 if (!token.requests(seq)) {
@@ -222,6 +220,15 @@ public final class ReceiveWindow {
         requestLimit = requests > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
                 ? Math.max(REQUESTS_MIN, requestLimit / 2)
                 : OrfToken.ENTRIES_MAX;
+    }
+
+    private int missesBeforeRequest() {
+        if (isChangingKey()) {
+            return 1;
+        }
+        return ring.offers(ProtocolExtension.FAST_RETRANSMIT) && !ring.network.usesIpMulticast()
+                ? Math.min(UNICAST_MISSES, ring.parameters().missCountConst())
+                : ring.parameters().missCountConst();
     }
 
     /**

@@ -41,13 +41,18 @@ public final class FailureDetector {
     /** Size of the probe window, which is also the number of probes sent per consensus timeout. */
     static final int WINDOW = Integer.SIZE;
 
-    /** The probe intervals without a probe after which a peer is {@code SILENT}. */
+    /** The intervals without a probe that make a peer {@code SILENT}. Loss of a quarter does so once in 65,536 probes. */
     public static final int SILENT_INTERVALS = WINDOW / 4;
 
+    /** The customary detection multiplier of BFD (RFC 5880). One stray or duplicated probe admits no peer. */
     private static final int PROBATION_PROBES = 3;
+    /** The probes for a first rating. At the 3 % loss that a ring must tolerate, one such rating in 900 is lossy. */
     private static final int RATED_PROBES = WINDOW / 2;
+    /** Loss of a quarter in each direction ends almost every second rotation, at which exponential backoff diverges. */
     private static final int LOSSY_ONE_IN = 4;
+    /** A full window is clean 93 % of the time at 3 % loss, and 0.7 % of the time on a lossy link. */
     private static final int CLEAN_ONE_IN = 12;
+
     private static final long NANOS_PER_MS = 1_000_000;
 
     private static final class Peer {

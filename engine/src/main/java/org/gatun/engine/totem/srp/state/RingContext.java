@@ -21,6 +21,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * node's protocol variables, named as in the Totem papers. Confined to the ring thread.
  */
 public final class RingContext {
+    /** Bounds memory only. Each frame or timer adds at most a few, and each cycle drains them. */
     private static final int LOOPBACK_CAPACITY = 255;
 
     public final TotemTransport transport;

@@ -4,6 +4,7 @@ package org.gatun.engine.totem.srp.state;
  * The counters behind {@code stats.srp.*}. Confined to the ring thread.
  */
 public final class RingCounters {
+    /** The token visits that the averages cover, as in C corosync. */
     private static final int TOKENS = 100;
 
     public long orfTokenTx;
