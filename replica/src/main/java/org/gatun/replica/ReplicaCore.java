@@ -156,6 +156,8 @@ final class ReplicaCore {
     private List<Member> members = List.of();
     /** The latest election in this view, or {@code null}. */
     private Election election;
+    /** The latest election in this view that was decided, or {@code null}. */
+    private Election decided;
     /** The epoch that the latest election began, or {@code null}. */
     private EpochState epochState;
 
@@ -224,9 +226,9 @@ final class ReplicaCore {
 
     /** Returns whether all replicas on all voters have failed to confirm. A decided election shows who they are. */
     private boolean isUnconfirmable() {
-        return epochState != null
+        return decided != null
                 && !applier.isConfirmed()
-                && voters.isCoveredBy(election.nodesWhere(member -> reporter.hasAnswered(member, stateId)));
+                && voters.isCoveredBy(decided.nodesWhere(member -> reporter.hasAnswered(member, stateId)));
     }
 
     SubmittedCommand submit(final SubmittedCommand submission) {
@@ -458,6 +460,7 @@ final class ReplicaCore {
     private void clearElection() {
         endEpoch();
         election = null;
+        decided = null;
     }
 
     private void endEpoch() {
@@ -508,7 +511,10 @@ final class ReplicaCore {
         if (epochState != null && epochState.snapshotTicks >= 0) {
             epochState.snapshotTicks++;
         }
-        if (isUnconfirmable() && epochState.leader.equals(self) && !epochState.start.has(LogPosition.UNCONFIRMABLE)) {
+        if (epochState != null
+                && isUnconfirmable()
+                && epochState.leader.equals(self)
+                && !epochState.start.has(LogPosition.UNCONFIRMABLE)) {
             startElection();
         } else if (isAwaited()) {
             send(KEEPALIVE);
@@ -646,7 +652,7 @@ final class ReplicaCore {
     private void onPrepare(final Member from, final Epoch messageEpoch) {
         // An election that was restarted immediately because its number was too low does not extend the timeout.
         elections += election == null || epochState != null || election.idleTicks > 0 ? 1 : 0;
-        // Before the previous election is replaced, because only that one knows which members are replicas.
+
         final LogPosition position = position().withFlags(isUnconfirmable() ? LogPosition.UNCONFIRMABLE : 0);
         endEpoch();
         election = new Election(messageEpoch, from, members, policy);
@@ -715,6 +721,7 @@ final class ReplicaCore {
         }
         election.idleTicks = 0;
         endEpoch();
+        decided = election;
         epochState = new EpochState(election, decision);
         loss = decision.outcome() == Outcome.STATE_LOST
                 ? new StateLostException(election.describe(decision), start.hasState())

@@ -297,6 +297,22 @@ class ReplicaStallTest {
         assertTrue(steps < 2 * burst.size(), "steps=" + steps);
     }
 
+    /** Both restarted replicas want a new state, so each report of the loss starts two elections in a row. */
+    @RepeatedTest(20)
+    void shouldKeepReportingAnUnconfirmableExceptionWhenElectionsOverlap(final RepetitionInfo repetition) {
+        seed = repetition.getCurrentRepetition();
+        start(3, false);
+        group.process(1).core.requestVoters(VoterSet.majorityOf(Set.of(1, 2)));
+        stepAll();
+        commitException();
+        restart(2, 3);
+        tick(MAX_TICKS);
+
+        group.running()
+                .forEach(process ->
+                        assertEquals(Phase.STATE_LOST, process.core.status().phase()));
+    }
+
     @Test
     void shouldLetTheApplicationDecideIfNoReplicaIsLeftToConfirmAnException() {
         start(2, false);
