@@ -48,6 +48,7 @@ public final class MemoryCluster {
     private final Set<CsError> injectedErrors = EnumSet.noneOf(CsError.class);
     private final List<String> commands = new ArrayList<>();
     private DeliveryGuarantee lastDelivery;
+    private int maxRequestBytes = Integer.MAX_VALUE;
 
     /**
      * Makes every {@link Engine} fail connections, messages and commands with this error, until {@link #accept} is
@@ -55,6 +56,11 @@ public final class MemoryCluster {
      */
     public synchronized void failWith(final CsError error) {
         injectedErrors.add(error);
+    }
+
+    /** Makes every {@link Engine} refuse longer requests, as IPC over sockets does. */
+    public synchronized void limitRequests(final int bytes) {
+        maxRequestBytes = bytes;
     }
 
     public synchronized void accept() {
@@ -341,6 +347,9 @@ public final class MemoryCluster {
             synchronized (MemoryCluster.this) {
                 if (isGone) {
                     return -LinuxAbi.ENOTCONN;
+                }
+                if (claimed.byteSize() > maxRequestBytes) {
+                    return -LinuxAbi.EMSGSIZE;
                 }
                 final int id = RequestHeader.id(claimed, 0);
                 if (this instanceof Group && id == CpgMessages.MULTICAST && injectedErrno() < 0) {

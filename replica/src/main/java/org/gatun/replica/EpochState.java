@@ -37,7 +37,9 @@ final class EpochState {
     final SnapshotReceiver snapshot = new SnapshotReceiver();
 
     long received;
+    /** The checksum of the received entries. Valid at the leader, where they are in the order of the log. */
     long receivedChecksum;
+
     long accepted;
     long acceptedChecksum;
     /** Number of entries that a quorum has accepted, or -1 until a quorum has reached the start of the epoch. */
@@ -49,8 +51,8 @@ final class EpochState {
     /** The number of entries that this replica has last voted for. */
     long voted = -1;
 
-    /** True until this replica's last ACCEPTED message is delivered back to it. */
-    boolean isAnnouncementInFlight;
+    /** The number of this replica's ACCEPTED messages that have not been delivered back to it. */
+    int announcementsInFlight;
 
     /** Whether this replica has started an election to change the voters. */
     boolean isChangingVoters;
@@ -110,20 +112,31 @@ final class EpochState {
 
     void receive(final LogEntry entry) {
         unaccepted.add(entry);
-        received++;
-        bufferedBytes += isCaughtUp ? 0 : entry.footprint();
         receivedChecksum = entry.updateChecksum(receivedChecksum);
+        count(entry);
     }
 
-    /** Accepts received entries up to the given count, and returns those that are newly accepted. */
-    List<LogEntry> acceptUpTo(final long count) {
+    private void count(final LogEntry entry) {
+        received++;
+        bufferedBytes += isCaughtUp ? 0 : entry.footprint();
+    }
+
+    /**
+     * Accepts entries up to the given count, and returns those that are newly accepted.
+     *
+     * @param attached the last of them, which came with the proposal. The others are the first received ones.
+     */
+    List<LogEntry> acceptUpTo(final long count, final List<LogEntry> attached) {
         final List<LogEntry> entries = new ArrayList<>();
-        while (accepted < count && !unaccepted.isEmpty()) {
-            final LogEntry entry = unaccepted.poll();
-            entries.add(entry);
-            accepted++;
+        while (accepted + entries.size() + attached.size() < count && !unaccepted.isEmpty()) {
+            entries.add(unaccepted.poll());
+        }
+        attached.forEach(this::count);
+        entries.addAll(attached);
+        for (final LogEntry entry : entries) {
             acceptedChecksum = entry.updateChecksum(acceptedChecksum);
         }
+        accepted += entries.size();
         return entries;
     }
 

@@ -38,7 +38,7 @@ record LogPosition(
     static final int UNCONFIRMABLE = 32;
 
     /** Format version of all messages except PREPARE, and of a replica's directory. Increment it when they change. */
-    static final byte FORMAT = 6;
+    static final byte FORMAT = 7;
 
     /** Decodes a position. Returns {@code null} if it comes from a library version with another message format. */
     static LogPosition get(final ByteBuffer buffer) {

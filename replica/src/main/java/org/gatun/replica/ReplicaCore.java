@@ -44,7 +44,8 @@ import org.gatun.replica.DivergenceCheck.Mark;
  * up-to-date member as leader (DECISION). Members at a different position receive the leader's snapshot in chunks
  * (INSTALL_SNAPSHOT), while the others proceed.
  * <li>Commands (COMMAND) are ordered by delivery. The leader proposes how many to accept, with a checksum, and
- * all accept and vote for the same ones (ACCEPTED). A command with the votes of a quorum of the {@link VoterSet} is
+ * all accept and vote for the same ones (ACCEPTED). It may attach its own commands to the proposal, which saves a
+ * multicast. A command with the votes of a quorum of the {@link VoterSet} is
  * committed, and queued for the state machine.
  * </ol>
  *
@@ -178,7 +179,7 @@ final class ReplicaCore {
         this.random = random;
         this.clock = clock;
         policy = settings.policy();
-        submissions = new SubmissionTracker(random.getAsLong(), entries -> host.send(ReplicaMessages.command(entries)));
+        submissions = new SubmissionTracker(random.getAsLong(), this::sendCommands);
         applier = new ApplierQueue(machine, host, submissions, settings.temporaryDirectory(), this::checkFailures);
         store = disk == null
                 ? LogStore.NONE
@@ -240,6 +241,23 @@ final class ReplicaCore {
             submissions.sendNew();
         }
         return submission;
+    }
+
+    /** The leader proposes a short batch of its own at once, unless that could overtake one of its earlier commands. */
+    private void sendCommands(final List<LogEntry> entries) {
+        final LogEntry first = entries.getFirst();
+        if (isLeading()
+                && first.number() == first.firstPending()
+                && first.length() <= SubmissionTracker.MAX_BATCH_BYTES) {
+            entries.forEach(epochState::receive);
+            announce(entries);
+        } else {
+            host.send(ReplicaMessages.command(entries));
+        }
+    }
+
+    private boolean isLeading() {
+        return isReady() && epochState.leader.equals(self);
     }
 
     private boolean isReady() {
@@ -452,7 +470,7 @@ final class ReplicaCore {
     private void leaveEpoch() {
         if (epochState != null) {
             // The leader's last proposal will never be delivered here, but others may have counted it as a vote.
-            state.accept(epochState.acceptUpTo(epochState.voted));
+            state.accept(epochState.acceptUpTo(epochState.voted, List.of()));
         }
         clearElection();
     }
@@ -616,7 +634,12 @@ final class ReplicaCore {
             } else if (kind == DECISION && from.equals(election.coordinator)) {
                 onDecision(Decision.get(message));
             } else if (kind == ACCEPTED && hasEpoch()) {
-                onAccepted(from, message.getLong(), message.getLong(), message.getLong());
+                onAccepted(
+                        from,
+                        message.getLong(),
+                        message.getLong(),
+                        message.getLong(),
+                        ReplicaMessages.getEntries(message));
             } else if ((kind == INSTALL_SNAPSHOT || kind == TRANSFER_FAILED) && epochState != null) {
                 onTransfer(from, kind, message);
             } else if (kind == ECHO && from.equals(self)) {
@@ -639,9 +662,7 @@ final class ReplicaCore {
 
     private void onCommands(final Member from, final ByteBuffer message) {
         if (hasEpoch()) {
-            while (message.hasRemaining()) {
-                epochState.receive(ReplicaMessages.getEntry(message));
-            }
+            ReplicaMessages.getEntries(message).forEach(epochState::receive);
             sendAccepted();
         }
         if (from.equals(self) && isReady()) {
@@ -806,32 +827,35 @@ final class ReplicaCore {
         });
     }
 
-    /** Sends this replica's vote and, as the leader, proposes all that it has received. At most one is in flight. */
+    /** Announces a new vote or proposal, once the previous announcements have been delivered. */
     private void sendAccepted() {
-        if (!epochState.isCaughtUp || epochState.isAnnouncementInFlight) {
-            return;
-        }
-        final boolean isLeading = epochState.leader.equals(self) && epochState.isActive();
-        final long proposal = isLeading ? epochState.received : 0;
-        final long vote = isLeading && !store.isDurable() ? proposal : epochState.stable;
-        if (proposal > epochState.proposed || vote > epochState.voted) {
-            epochState.proposed = proposal;
-            epochState.voted = vote;
-            epochState.isAnnouncementInFlight = true;
-            host.send(ReplicaMessages.allocate(ACCEPTED, epochState.epoch, 3 * Long.BYTES)
-                    .putLong(vote)
-                    .putLong(proposal)
-                    .putLong(epochState.receivedChecksum)
-                    .flip());
+        if (epochState.isCaughtUp
+                && epochState.announcementsInFlight == 0
+                && (epochState.stable > epochState.voted || isLeading() && epochState.received > epochState.proposed)) {
+            announce(List.of());
         }
     }
 
-    private void onAccepted(final Member from, final long vote, final long proposal, final long checksum) {
+    /** Sends this replica's vote and, as the leader, proposes all that it has received, which ends with these entries. */
+    private void announce(final List<LogEntry> attached) {
+        epochState.proposed = isLeading() ? epochState.received : 0;
+        epochState.voted = isLeading() && !store.isDurable() ? epochState.proposed : epochState.stable;
+        epochState.announcementsInFlight++;
+        host.send(ReplicaMessages.accepted(
+                epochState.epoch, epochState.voted, epochState.proposed, epochState.receivedChecksum, attached));
+    }
+
+    private void onAccepted(
+            final Member from,
+            final long vote,
+            final long proposal,
+            final long checksum,
+            final List<LogEntry> attached) {
         if (from.nodeId() == nodeId && !election.positions.containsKey(self)) {
             stopVoting();
         }
         if (from.equals(epochState.leader) && proposal > epochState.accepted) {
-            final List<LogEntry> entries = epochState.acceptUpTo(proposal);
+            final List<LogEntry> entries = epochState.acceptUpTo(proposal, from.equals(self) ? List.of() : attached);
             if (epochState.accepted != proposal || epochState.acceptedChecksum != checksum) {
                 restartElection();
                 return;
@@ -843,7 +867,10 @@ final class ReplicaCore {
             }
         }
         if (from.equals(self)) {
-            epochState.isAnnouncementInFlight = false;
+            epochState.announcementsInFlight--;
+            if (!attached.isEmpty()) {
+                submissions.onDelivered();
+            }
         }
         final boolean wasActive = epochState.isActive();
         if (epochState.recordAccepted(from, vote)) {

@@ -1,6 +1,7 @@
 package org.gatun.replica;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The header and the kinds of the replicas' messages; see section 9 of {@code docs/PROTOCOL.md}. */
@@ -38,17 +39,42 @@ final class ReplicaMessages {
     }
 
     static ByteBuffer command(final List<LogEntry> entries) {
+        return endWith(header(COMMAND, length(entries)), entries);
+    }
+
+    static ByteBuffer accepted(
+            final Epoch epoch,
+            final long vote,
+            final long proposal,
+            final long checksum,
+            final List<LogEntry> attached) {
+        final ByteBuffer message = allocate(ACCEPTED, epoch, 3 * Long.BYTES + length(attached));
+        return endWith(message.putLong(vote).putLong(proposal).putLong(checksum), attached);
+    }
+
+    private static int length(final List<LogEntry> entries) {
         int length = 0;
         for (final LogEntry entry : entries) {
             length += Integer.BYTES + entry.length();
         }
-        final ByteBuffer message = header(COMMAND, length);
+        return length;
+    }
+
+    private static ByteBuffer endWith(final ByteBuffer message, final List<LogEntry> entries) {
         entries.forEach(entry -> entry.put(message.putInt(entry.length())));
         return message.flip();
     }
 
-    /** Consumes the next entry of a command message. */
-    static LogEntry getEntry(final ByteBuffer message) {
+    /** Consumes the entries with which a message ends. */
+    static List<LogEntry> getEntries(final ByteBuffer message) {
+        final List<LogEntry> entries = new ArrayList<>();
+        while (message.hasRemaining()) {
+            entries.add(getEntry(message));
+        }
+        return entries;
+    }
+
+    private static LogEntry getEntry(final ByteBuffer message) {
         final int length = message.getInt();
         final LogEntry entry = LogEntry.get(message.slice(message.position(), length));
         message.position(message.position() + length);

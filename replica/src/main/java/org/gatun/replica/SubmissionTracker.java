@@ -19,7 +19,7 @@ final class SubmissionTracker {
     /** Number of undelivered messages from which commands wait and are packed, as in Kafka's producer. */
     private static final int MAX_MESSAGES_IN_FLIGHT = 5;
     /** The length up to which entries share a message. With its headers, it is still sent without a thread switch. */
-    private static final int MAX_BATCH_BYTES = Outbox.MAX_INLINE_BYTES / 2;
+    static final int MAX_BATCH_BYTES = Outbox.MAX_INLINE_BYTES / 2;
 
     /** Id of this replica, valid for the lifetime of its process. */
     final long replica;

@@ -415,8 +415,8 @@ class ReplicaTest {
     void shouldContinueAfterOversizedCommand() {
         final Replica one = alone(sessions.getFirst(), "alone", new TextMachine());
         assertEquals("a", one.submit("a"));
-        cluster.failWith(CsError.TOO_BIG);
-        final CompletableFuture<String> tooLong = one.submitAsync("b");
+        cluster.limitRequests(Outbox.MAX_INLINE_BYTES);
+        final CompletableFuture<String> tooLong = one.submitAsync("b".repeat(Outbox.MAX_INLINE_BYTES));
         assertEquals(
                 CsError.TOO_BIG,
                 assertInstanceOf(
@@ -424,7 +424,6 @@ class ReplicaTest {
                                 assertThrows(CompletionException.class, tooLong::join)
                                         .getCause())
                         .error());
-        cluster.accept();
         assertEquals("ac", one.submit("c"));
     }
 
