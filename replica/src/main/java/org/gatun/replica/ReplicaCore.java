@@ -827,11 +827,15 @@ final class ReplicaCore {
         });
     }
 
-    /** Announces a new vote or proposal, once the previous announcements have been delivered. */
+    /**
+     * Announces a new vote or proposal, once the previous announcements have been delivered. Each proposal costs a vote
+     * of every member, so the next one waits for its commit, or for the leader's own vote.
+     */
     private void sendAccepted() {
+        final boolean mayPropose = isLeading() && epochState.committed >= epochState.proposed;
         if (epochState.isCaughtUp
                 && epochState.announcementsInFlight == 0
-                && (epochState.stable > epochState.voted || isLeading() && epochState.received > epochState.proposed)) {
+                && (epochState.stable > epochState.voted || mayPropose && epochState.received > epochState.proposed)) {
             announce(List.of());
         }
     }

@@ -16,8 +16,6 @@ final class SubmissionTracker {
     /** The limit of {@link #pendingBytes} beyond which submitters wait. */
     private static final long MAX_PENDING_BYTES = 8 * 1024 * 1024;
 
-    /** Number of undelivered messages from which commands wait and are packed, as in Kafka's producer. */
-    private static final int MAX_MESSAGES_IN_FLIGHT = 5;
     /** The length up to which entries share a message. With its headers, it is still sent without a thread switch. */
     static final int MAX_BATCH_BYTES = Outbox.MAX_INLINE_BYTES / 2;
 
@@ -58,9 +56,9 @@ final class SubmissionTracker {
         return pendingBytes >= MAX_PENDING_BYTES;
     }
 
-    /** Numbers and sends the submissions that have not been sent yet, unless too many messages are in flight. */
+    /** Numbers and sends the submissions that have not been sent yet, unless a message is in flight (Nagle's algorithm). */
     void sendNew() {
-        if (messagesInFlight < MAX_MESSAGES_IN_FLIGHT) {
+        if (messagesInFlight == 0) {
             for (final SubmittedCommand submission : unsent) {
                 submission.number = ++lastNumber;
                 sent.put(submission.number, submission);

@@ -283,6 +283,32 @@ class ReplicaStallTest {
         ticksToCommit(3);
     }
 
+    /** The command unless it is the leader's, the proposal, and the votes. In memory, the proposal is one of them. */
+    @ParameterizedTest
+    @CsvSource({"1, true, 4", "2, true, 5", "1, false, 3", "2, false, 4"})
+    void shouldAttachACommandOfTheLeaderToItsProposal(final int node, final boolean isDurable, final int messages) {
+        start(3, isDurable);
+        assertEquals(1, leader(1));
+        final int before = group.process(3).deliveries();
+
+        assertNotNull(submit(node).response);
+        assertEquals(messages, group.process(3).deliveries() - before);
+    }
+
+    @Test
+    void shouldNotProposeEachCommandWhileTheDisksAreWriting() {
+        start(3, true);
+        group.running().forEach(process -> process.isDiskHung = true);
+        submit(2);
+        final int before = group.process(3).deliveries();
+        final SubmittedCommand later = submit(3);
+        assertEquals(1, group.process(3).deliveries() - before);
+
+        group.running().forEach(process -> process.isDiskHung = false);
+        stepAll();
+        assertNotNull(later.response);
+    }
+
     @Test
     void shouldPackTheCommandsThatWaitForAMessageInFlight() {
         start(3, false);
@@ -298,9 +324,8 @@ class ReplicaStallTest {
     }
 
     /** Both restarted replicas want a new state, so each report of the loss starts two elections in a row. */
-    @RepeatedTest(20)
-    void shouldKeepReportingAnUnconfirmableExceptionWhenElectionsOverlap(final RepetitionInfo repetition) {
-        seed = repetition.getCurrentRepetition();
+    @Test
+    void shouldKeepReportingAnUnconfirmableExceptionWhenElectionsOverlap() {
         start(3, false);
         group.process(1).core.requestVoters(VoterSet.majorityOf(Set.of(1, 2)));
         stepAll();

@@ -158,6 +158,11 @@ final class SimulatedGroup {
             applierTasks.remove().run();
         }
 
+        /** Returns the number of messages that this process has delivered in its view. */
+        int deliveries() {
+            return delivered;
+        }
+
         boolean hasCrashed() {
             return hasCrashed;
         }
