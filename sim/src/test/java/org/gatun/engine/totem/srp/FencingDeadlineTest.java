@@ -432,23 +432,19 @@ final class FencingDeadlineTest {
         }
     }
 
-    /** Node 1 cannot have been evicted unnoticed: it has not been paused, or the others are back too soon. */
+    /** Node 1 cannot have been evicted unnoticed, although the new ring forms only after node 3 has timed out. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldMergeAtOnceWithRestartedNodesUnlessItMayHaveMissedItsEviction(final boolean pauses) {
+    @ValueSource(ints = {0, 40, 80})
+    void shouldMergeAtOnceWithARestartedNodeAfterAShorterPause(final int percentOfTimeout) {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {
             sendUnacknowledged(cluster);
             cluster.node(2).kill();
             cluster.node(3).kill();
-            if (pauses) {
-                cluster.node(1).pause();
-                cluster.run(cluster.node(1).parameters.token());
-                cluster.node(1).resume(false);
-                cluster.node(3).start();
-            }
+            cluster.node(1).pause();
+            cluster.run(timeoutMs(cluster) * percentOfTimeout / 100);
             cluster.node(2).start();
 
-            assertFalse(defersMerge(cluster, pauses ? new int[] {1, 2, 3} : new int[] {1, 2}));
+            assertFalse(defersMerge(cluster, new int[] {1, 2}, 1));
         }
     }
 

@@ -84,7 +84,7 @@ public final class CommitPhase {
      */
     private void deferMergeIfEvicted(final long nowNs) {
         final boolean isInDoubt =
-                deadline.mayHaveMissedEviction(nowNs) && !ring.quorumRule().hasDevice();
+                deadline.mayHaveMissedEviction() && !ring.quorumRule().hasDevice();
         if (Arrays.stream(token.quorateSeq, 0, token.members.size())
                         .anyMatch(seq -> seq > quorateSeq || seq == 0 && isInDoubt)
                 && recovery.holdsEvents()) {

@@ -188,11 +188,9 @@ public final class FencingDeadline {
         }
     }
 
-    /** Returns whether others have had the time to evict this node, while a pause kept it from timing out with them. */
-    boolean mayHaveMissedEviction(final long nowNs) {
-        return nowNs - workingNs
-                        >= ring.detector.timeoutNs() - ring.parameters().hold() * NANOS_PER_MS
-                && ring.pauseDetector.hasResumedSince(workingNs);
+    /** Returns whether this node has been paused for long enough to be evicted, since it last had a working ring. */
+    boolean mayHaveMissedEviction() {
+        return ring.pauseDetector.hasTimedOutSince(workingNs);
     }
 
     /** Gives up the quorum without waiting for the deadline. */

@@ -12,7 +12,7 @@ public final class PauseDetector {
     private long tickNs;
     /** Length of the pause detected by the last tick, or 0 if that tick was on time. */
     private long detectedPauseNs;
-    /** When the last pause ended, or else when this detector started. */
+    /** When the last pause of token + consensus or more ended, or else when this detector started. */
     private long resumedNs;
 
     PauseDetector(final RingContext ring) {
@@ -46,8 +46,8 @@ public final class PauseDetector {
         return ifAboveThreshold(Math.max(nowNs - tickNs, detectedPauseNs));
     }
 
-    /** Returns whether a pause that has been noticed ended after the given time. */
-    public boolean hasResumedSince(final long sinceNs) {
+    /** Returns whether a pause for which any running member would evict this node has ended after the given time. */
+    public boolean hasTimedOutSince(final long sinceNs) {
         return resumedNs - sinceNs > 0;
     }
 
@@ -57,7 +57,7 @@ public final class PauseDetector {
 
     /** Restarts the measurement from now. A pause that a tick has already detected is kept. */
     public void restart(final long nowNs) {
-        resumedNs = ifAboveThreshold(nowNs - tickNs) > 0 ? nowNs : resumedNs;
+        resumedNs = nowNs - tickNs >= ring.detector.timeoutNs() ? nowNs : resumedNs;
         tickNs = nowNs;
     }
 
