@@ -55,7 +55,8 @@ public final class ReplicaOptions {
     /**
      * Sets how long a minority of hung replicas can delay the commands of the others. The default is one second. It
      * should be the same on all replicas, and at least ten times the latency of a command. A leader that pauses for
-     * more than 40 % of it may be replaced, which restarts any state transfer.
+     * more than 40 % of it may be replaced, which restarts any state transfer. If the policy needs no majority, the delay
+     * can be four times the bound.
      *
      * @throws IllegalArgumentException if the bound is less than 10 ms
      */
