@@ -829,7 +829,7 @@ final class ReplicaCore {
 
     /**
      * Announces a new vote or proposal, once the previous announcements have been delivered. Each proposal costs a vote
-     * of every member, so the next one waits for its commit, or for the leader's own vote.
+     * of every member, so the next one waits for its commit, for the leader's own vote, or for a command to attach.
      */
     private void sendAccepted() {
         final boolean mayPropose = isLeading() && epochState.committed >= epochState.proposed;

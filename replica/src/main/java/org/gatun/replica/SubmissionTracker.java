@@ -141,8 +141,8 @@ final class SubmissionTracker {
      */
     void reject(final long number, final GatunException reason) {
         final SubmittedCommand submission = sent.get(number);
-        messagesInFlight = Math.max(0, messagesInFlight - 1);
-        if (submission != null) {
+        // A resent copy is refused too, perhaps when the no-op has been committed already.
+        if (submission != null && submission.command != null) {
             submission.failure = reason;
             completed.add(submission);
             final SubmittedCommand noOp = new SubmittedCommand(null, null);

@@ -310,6 +310,20 @@ class ReplicaStallTest {
     }
 
     @Test
+    void shouldLeaveNoGapIfACopyOfAnOversizedCommandIsRefusedLate() {
+        start(3, false);
+        group.process(1).isApplierHung = true;
+        final SubmittedCommand tooLong = group.process(1).submit(new byte[SimulatedGroup.TOO_LONG]);
+        stepAll();
+        final SubmissionTracker submissions = group.process(1).core.submissions;
+
+        submissions.reject(tooLong.number, tooLong.failure);
+        group.process(1).runApplierTask();
+
+        assertEquals(List.of(), submissions.inFlight());
+    }
+
+    @Test
     void shouldPackTheCommandsThatWaitForAMessageInFlight() {
         start(3, false);
         final List<SubmittedCommand> burst = IntStream.range(0, 100)

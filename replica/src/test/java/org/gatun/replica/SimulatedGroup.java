@@ -461,7 +461,14 @@ final class SimulatedGroup {
         final boolean isShort = process.parts.isEmpty() || !process.outbox.isEmpty() && random.nextBoolean();
         final Deque<ByteBuffer> queue = isShort ? process.outbox : process.parts;
         if (!queue.isEmpty() && (process.delivered == process.order.size() || random.nextBoolean())) {
-            final ByteBuffer message = queue.poll();
+            // Under back pressure, other kinds overtake the commands in the outbox.
+            final ByteBuffer message = random.nextBoolean()
+                    ? queue.peek()
+                    : queue.stream()
+                            .filter(queued -> !ReplicaMessages.isCommand(queued))
+                            .findFirst()
+                            .orElse(queue.peek());
+            queue.remove(message);
             if (ReplicaMessages.isCommand(message) && message.remaining() >= TOO_LONG) {
                 process.core.submissions.reject(
                         ReplicaMessages.entryOf(message).number(), new GatunException("test", CsError.TOO_BIG));
