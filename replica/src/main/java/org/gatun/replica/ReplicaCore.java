@@ -45,8 +45,7 @@ import org.gatun.replica.DivergenceCheck.Mark;
  * (INSTALL_SNAPSHOT), while the others proceed.
  * <li>Commands (COMMAND) are ordered by delivery. The leader proposes how many to accept, with a checksum, and
  * all accept and vote for the same ones (ACCEPTED). It may attach its own commands to the proposal, which saves a
- * multicast. A command with the votes of a quorum of the {@link VoterSet} is
- * committed, and queued for the state machine.
+ * multicast. A command with the votes of a quorum of the {@link VoterSet} is committed, and queued for the state machine.
  * </ol>
  *
  * <p>This is Paxos, with the epoch as the ballot and the group as the network. A state's epoch is the one in which it
