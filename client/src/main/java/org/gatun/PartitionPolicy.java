@@ -39,7 +39,8 @@ public record PartitionPolicy(int quorumSize, int voterCount, Comparator<Partiti
 
     /**
      * Returns a policy that lets every partition make progress, however small. In a merge, the partition with the most
-     * members wins, and among equals the one with the latest epoch, then the most changes.
+     * members wins, and among equals the one with the latest epoch, then the most changes. Replicas that hang for three
+     * {@linkplain ReplicaOptions#withStallBound stall bounds} count as a partition.
      */
     public static PartitionPolicy allowAll() {
         return new PartitionPolicy(

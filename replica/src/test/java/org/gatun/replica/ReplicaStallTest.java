@@ -43,7 +43,10 @@ class ReplicaStallTest {
     }
 
     private void start(final PartitionPolicy policy, final boolean isDurable) {
-        final int nodes = policy.voterCount();
+        start(policy, policy.voterCount(), isDurable);
+    }
+
+    private void start(final PartitionPolicy policy, final int nodes, final boolean isDurable) {
         group = new SimulatedGroup(new SplittableRandom(nodes + seed), policy);
         group.setMaxBacklogBytes(MAX_BACKLOG_BYTES);
         if (isDurable) {
@@ -135,6 +138,20 @@ class ReplicaStallTest {
             group.resume();
             stepAll();
         }
+    }
+
+    /** The hung replicas would win the next merge, and the command would be lost. */
+    @Test
+    void shouldNotTreatAShortHangAsAPartitionIfThePolicyNeedsNoMajority() {
+        start(PartitionPolicy.allowAll(), 3, false);
+        assertEquals(1, leader(3));
+        group.hang(group.process(1));
+        group.hang(group.process(2));
+        final SubmittedCommand submitted = submit(3);
+        tick(3 * ReplicaCore.TICKS_PER_STALL_BOUND);
+        assertNull(submitted.response);
+        tick(ReplicaCore.TICKS_PER_STALL_BOUND);
+        assertNotNull(submitted.response);
     }
 
     @Test
