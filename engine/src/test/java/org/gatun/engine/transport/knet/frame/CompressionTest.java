@@ -2,7 +2,6 @@ package org.gatun.engine.transport.knet.frame;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
@@ -140,7 +139,11 @@ class CompressionTest {
     void shouldRejectDecompressionBombs(final int method, final String start, final String part) {
         final String parts = part.repeat((KnetFrame.MESSAGE_MAX * 2 - start.length()) / part.length());
         final byte[] bytes = HexFormat.of().parseHex(start + parts);
-        assertTimeout(Duration.ofMillis(100), () -> assertEquals(0, decompress(method, bytes)));
+        final long startNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        assertEquals(0, decompress(method, bytes));
+        final Duration cpuTime =
+                Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startNs);
+        assertTrue(cpuTime.toMillis() < 100, () -> "CPU time: " + cpuTime);
     }
 
     /** The bzip2 header may request 900,000-byte blocks, as it does at libknet's level 9. */
