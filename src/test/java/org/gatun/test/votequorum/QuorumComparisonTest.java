@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.CPrograms;
@@ -76,12 +75,7 @@ class QuorumComparisonTest {
                 final int size = Math.min(hosts, plan.size());
                 rings.shrink(size);
                 rings.configure(plan);
-                if (hosts > 1 && plan.hasDeviceAndTwoNode()) {
-                    // On both engines, the expected votes now depend on which node announces last, until the next
-                    // reload.
-                    rings.reload(report -> report.replaceAll("(?m)^(Expected votes|Highest expected):.*\n", ""));
-                }
-                rings.reload(UnaryOperator.identity());
+                rings.reload();
                 rings.grow(size);
                 if (plan.hasDevice() && random.nextBoolean()) {
                     rings.runDevice();
@@ -172,12 +166,12 @@ class QuorumComparisonTest {
             }
         }
 
-        void reload(final UnaryOperator<String> comparedPart) {
+        void reload() {
             steps.add("reload");
             for (final Cluster cluster : both) {
                 assertTrue(cluster.engine(1).run("corosync-cfgtool", "-R").isSuccess(), this::diagnosis);
             }
-            awaitAgreement(comparedPart);
+            awaitAgreement();
         }
 
         /** Registers a quorum device on node 1 and casts its vote, unless the configuration forbids that. */
@@ -201,26 +195,22 @@ class QuorumComparisonTest {
         }
 
         private void awaitAgreement() {
-            awaitAgreement(UnaryOperator.identity());
-        }
-
-        private void awaitAgreement(final UnaryOperator<String> comparedPart) {
             final int[] agreements = {0};
             Await.until(
                     "both rings report the same",
                     Duration.ofSeconds(20),
                     () -> {
-                        final Optional<String> difference = difference(comparedPart);
+                        final Optional<String> difference = difference();
                         agreements[0] = difference.isEmpty() ? agreements[0] + 1 : 0;
                         return agreements[0] == AGREEMENTS ? Optional.empty() : difference.or(() -> Optional.of("new"));
                     },
                     this::diagnosis);
         }
 
-        private Optional<String> difference(final UnaryOperator<String> comparedPart) {
+        private Optional<String> difference() {
             for (int id = 1; id <= running; id++) {
-                final String expected = comparedPart.apply(report(corosync.engine(id)));
-                final String actual = comparedPart.apply(report(gatun.engine(id)));
+                final String expected = report(corosync.engine(id));
+                final String actual = report(gatun.engine(id));
                 if (!expected.equals(actual) || !expected.matches("(?s).*\nNodes: +" + running + "\n.*")) {
                     return Optional.of("C corosync:\n" + expected + "\nGatun:\n" + actual);
                 }

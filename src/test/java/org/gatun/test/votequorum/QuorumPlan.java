@@ -72,11 +72,6 @@ record QuorumPlan(int size, List<Integer> votes, List<String> fixed, List<String
         }
     }
 
-    /** Returns whether a device's votes may be present although they are not expected. Only a reload accepts that. */
-    boolean hasDeviceAndTwoNode() {
-        return hasDevice() && reloadable.contains("two_node: 1");
-    }
-
     boolean hasDevice() {
         return reloadable.stream().anyMatch(line -> line.startsWith("device"));
     }
