@@ -7,7 +7,7 @@ import java.util.Set;
  * agree on that in the commit token, before the ring is installed.
  *
  * <p>On the wire a set of capabilities is a 32-bit mask. A bit is never reused: an incompatible change to an extension
- * takes a new bit. Bits 1 and 5 are retired. Unknown bits drop out of the intersection.
+ * takes a new bit. Bits 1, 5 and 7 are retired. Unknown bits drop out of the intersection.
  */
 public enum ProtocolExtension {
     /** Messages of {@link MessageKind#SAFE} are delivered only when every member has received them. */
@@ -26,8 +26,11 @@ public enum ProtocolExtension {
      * peer, because it must protect the joins too.
      */
     SESSION_KEYS(6),
-    /** The representative parks an idle token, and reserves sequence numbers. Requires {@link #FAST_RETRANSMIT}. */
-    RESERVATIONS(7),
+    /**
+     * The representative parks an idle token, and reserves sequence numbers. No member of a quorate ring delivers a message
+     * before a quorum holds it. Requires {@link #FAST_RETRANSMIT}.
+     */
+    RESERVATIONS(9),
     /**
      * A new ring makes fewer idle rotations. An empty recovery takes two instead of four, and each service synchronises as
      * soon as the previous one has. Requires {@link #FAST_RETRANSMIT}.

@@ -26,6 +26,24 @@ public interface QuorumRule {
      */
     Outcome apply(int[] partition);
 
+    /** Returns the votes of a member. */
+    default int votesOf(final int nodeId) {
+        return 1;
+    }
+
+    /** Returns the votes that make a partition quorate without a tie breaker or quorum device. */
+    default long quorumVotes() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns whether two quorums need not share a node, as with {@code two_node} or a quorum device. No acknowledgement
+     * then proves that the next quorum has a message, so the ring follows C corosync's token rules.
+     */
+    default boolean allowsDisjointQuorums() {
+        return hasDevice();
+    }
+
     /** Returns whether each synchronisation waits for a quorum device. */
     default boolean hasDevice() {
         return false;

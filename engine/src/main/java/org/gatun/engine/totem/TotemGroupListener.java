@@ -25,7 +25,7 @@ public interface TotemGroupListener {
     void onConfigurationChange(boolean transitional, RingId ringId, int[] members, int[] left, int[] joined);
 
     /**
-     * Reports that a ring ends with messages of this node that no quorum may have received. They are delivered next, and
+     * Reports that a ring ends with messages that no quorum may hold. They are delivered next, and
      * clients must not see them before the quorum of the new ring.
      */
     void onUnacknowledgedMessages();

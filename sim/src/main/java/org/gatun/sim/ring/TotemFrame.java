@@ -31,7 +31,7 @@ import org.gatun.engine.totem.RingId;
  *             21  u32 aru
  *             29  u32 ring representative, u64 ring sequence
  *             53  u32 requests, 16 bytes each from 57: u32 rep, u64 ring sequence, u32 seq
- *             +8  u16 parked, counted from the end of the requests; from +20 a table
+ *             +8  u16 parked, counted from the end of the requests; from +24 a table
  *  merge      17  u32 ring representative, u64 ring sequence
  *  join        5  u32 sender, 0 of a leave
  *             17  u32 nodes, u32 failed nodes, u64 ring sequence; from 33 u32 each: nodes, failed nodes
@@ -59,7 +59,7 @@ public record TotemFrame(MemorySegment bytes) {
     private static final int GRANT = 11;
     private static final int GRANT_TABLE = 45;
     private static final int PARKED = 8;
-    private static final int TOKEN_TABLE = 20;
+    private static final int TOKEN_TABLE = 24;
     private static final int JOIN_PROC = 17;
     private static final int JOIN_FAILED = 21;
     private static final int JOIN_LISTS = 33;

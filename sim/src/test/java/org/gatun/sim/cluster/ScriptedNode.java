@@ -92,6 +92,9 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     /** Whether the test, not the node, reports the end of each synchronisation. */
     public boolean holdsSynchronisation;
 
+    /** The index of the first of {@link #events} that clients would get only after a quorum report, or -1. */
+    public int firstHeldEvent = -1;
+
     final ScriptedRing script;
     final SimHost host;
     Arena arena;
@@ -344,7 +347,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
 
     @Override
     public void onUnacknowledgedMessages() {
-        // There are no clients.
+        firstHeldEvent = firstHeldEvent < 0 ? events.size() : firstHeldEvent;
     }
 
     @Override

@@ -109,11 +109,9 @@ final class CutOffSenderTest implements SimObserver {
      * may have been stopped.
      */
     @ParameterizedTest
-    @CsvSource({"2, 1", "2, 2", "3, 2", "4, 3", "5, 5"})
+    @CsvSource({"3, 1", "3, 2", "4, 3", "5, 5"})
     void shouldReportTheLossOfQuorumFirstAfterAPause(final int nodes, final int writer) {
-        final ClusterPlan plan = new ClusterPlan(1, nodes);
-        plan.device = nodes % 2 == 0;
-        play(plan, cluster -> {
+        play(new ClusterPlan(1, nodes), cluster -> {
             for (int resumeMs = 0; resumeMs <= 3000; resumeMs += 1000) {
                 warmUp(cluster, writer, Senders.WRITER);
                 final Fault cut = cut(cluster, (from, to) -> from == writer || to == writer);

@@ -18,8 +18,8 @@ final class LatencySimulationTest {
     private static final double REACTION = 0.05;
 
     @ParameterizedTest
-    @CsvSource({"2, 1", "3, 2", "5, 2", "6, 3", "16, 3"})
-    void shouldReachAllNodesWithinThreeDelaysAndWithFewerDatagramsThanPlainTotem(final int nodes, final int delays) {
+    @CsvSource({"2, 1", "3, 2", "5, 2", "6, 4", "8, 4", "16, 5"})
+    void shouldReachAllNodesWithinFiveDelaysAndWithFewerDatagramsThanPlainTotem(final int nodes, final int delays) {
         final LatencySimulation gatun = LatencySimulation.of(nodes, ClusterPlan.Engine.GATUN);
         assertEquals(delays, gatun.median(), REACTION, gatun::toString);
         assertTrue(gatun.datagrams()
@@ -28,7 +28,7 @@ final class LatencySimulationTest {
 
     @Test
     @Tag("full")
-    void shouldReachAllNodesOfTheLargestRingWithinThreeDelays() {
-        assertEquals(3, LatencySimulation.of(128, ClusterPlan.Engine.GATUN).median(), REACTION);
+    void shouldReachAllNodesOfTheLargestRingWithinFiveDelays() {
+        assertEquals(5, LatencySimulation.of(128, ClusterPlan.Engine.GATUN).median(), REACTION);
     }
 }

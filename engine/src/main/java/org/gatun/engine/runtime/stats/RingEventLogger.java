@@ -155,7 +155,7 @@ public final class RingEventLogger implements RingEventListener {
 
     @Override
     public void mergeDeferred() {
-        LOG.warn("This node may have been evicted with unacknowledged messages. Continuing alone before the merge.");
+        LOG.warn("No quorum has acknowledged the last messages of the old ring. Continuing alone before the merge.");
     }
 
     @Override

@@ -138,9 +138,7 @@ final class CpgDelivery {
         head.putBytes(CpgMessages.EVENT_GROUP, group.nameField).putHeader(id, head.length() + length, CsError.OK);
         for (final CpgConnection connection : group.connections) {
             if (connection.receives()) {
-                if (nodeId == context.localNodeId()) {
-                    gate.onOwnMessage(connection);
-                }
+                gate.onMessage(connection);
                 gate.send(connection, head, message.segment(), message.offsetOf(data), length);
             }
         }

@@ -6,9 +6,9 @@ import java.util.ArrayDeque;
 import org.gatun.engine.service.MessageWriter;
 
 /**
- * Sends events to cpg clients. It is closed from the end of a ring with unacknowledged messages of this node until the next
- * synchronisation has reported the quorum. A client that gets a message of this node meanwhile has that and all further
- * events queued. They are the rest of one ring and the changes of its group, as no new message is sent during a
+ * Sends events to cpg clients. It is closed from the end of a ring with messages that no quorum may hold until the next
+ * synchronisation has reported the quorum. A client that gets a message meanwhile has that and all further events
+ * queued. They are the rest of one ring and the changes of its group, as no new message is sent during a
  * synchronisation. Does not allocate while it is open. Not thread-safe.
  */
 final class CpgEventGate {
@@ -21,8 +21,8 @@ final class CpgEventGate {
         isClosed = true;
     }
 
-    /** Called before a message of this node is sent to a client. */
-    void onOwnMessage(final CpgConnection connection) {
+    /** Called before a message is sent to a client. */
+    void onMessage(final CpgConnection connection) {
         connection.isHeld |= isClosed;
     }
 

@@ -188,11 +188,13 @@ final class QuorumCalculator {
         // Once the expected votes have been lowered, former members could complete two quorums at once.
         final boolean countsFormer =
                 nodes.stream().mapToLong(node -> node.votes).sum() + device.votes <= us.expectedVotes;
+        final boolean isRegistered = us.is(VoteNode.FLAG_QDEVICE_REGISTERED);
         return new VoteSnapshot(
                 (countsFormer ? nodes.stream() : memberNodes())
                         .collect(Collectors.toUnmodifiableMap(node -> node.id, node -> node.votes)),
                 threshold(members),
-                us.is(VoteNode.FLAG_QDEVICE_REGISTERED) ? deviceVotes : 0);
+                isRegistered ? deviceVotes : 0,
+                settings.twoNode() && memberCount() <= 2 || isRegistered || device.votes > 0);
     }
 
     /** Returns the test of a partition that has split off from the given members. */

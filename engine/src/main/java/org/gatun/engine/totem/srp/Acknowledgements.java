@@ -1,173 +1,179 @@
 package org.gatun.engine.totem.srp;
 
-import java.util.Arrays;
-import org.gatun.engine.totem.QuorumRule;
+import org.gatun.engine.totem.srp.ordering.AcknowledgementTable;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.RingContext;
-import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
-import org.gatun.engine.totem.srp.wire.SequenceNumbers;
+import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.ReservationTable;
 
 /**
- * Keeps a node that is cut off from delivering its own messages, which clients such as pmxcfs take for completed writes.
- * C corosync numbers a message only when the token has just arrived. A message that is numbered from a reservation, with
- * a token that was parked here, or at the first visit after the token was parked is <em>unacknowledged</em>. A flag in its
- * header shows that. Its sender's delivery stops at it until one of these happens:
- * <ul>
- * <li>All of the sender's <em>witnesses</em> have acknowledged it, or a later one. They are its predecessors in the ring,
- * as many as it needs to be the only quorum, without a quorum device. A node that has no quorum to lose needs none.
- * <li>The token has made a whole rotation since it was sent.
- * <li>A new ring is installed; see {@link org.gatun.engine.totem.TotemGroupListener#onUnacknowledgedMessages}.
- * </ul>
+ * Tells the members which messages this node holds, so that they learn when a quorum does. Every message and skip
+ * acknowledges too, and so does the token. An acknowledgement of its own is therefore needed only for speed, and is not
+ * retransmitted. {@code docs/PROTOCOL.md}, 2.1, has the rules, and {@code src/test/spin/uniform.pml} the model.
  *
- * A skip acknowledges the number that it names, and witnesses often skip, because they own the preceding numbers.
- * Otherwise they send an {@link ExtensionEnvelope} with the ring id and the u32 number. It is not retransmitted, because
- * the token follows. Confined to the ring thread; does not allocate per message.
+ * <pre>
+ *  event                                                      acknowledgement to
+ *  this node holds a message that requests one to its sender  the sender
+ *  it holds a message that requests one to all                all; above five members, only if the sender needs it
+ *  it delivers its own message of the first kind              all, unless any two members are a quorum
+ *  its delivery has waited for a whole rotation               all
+ * </pre>
+ *
+ * An acknowledgement is an {@link ExtensionEnvelope} with this body:
+ * <pre>
+ *  offset  size  field      type    meaning
+ *       0    12  ring_id    struct  u32 rep, u64 seq
+ *      12     4  aru        u32     the sender has all frames up to here
+ *      16     4  delivered  u32     it has delivered them up to here, so a quorum holds those
+ *      20     8  held       u64     bit i: it holds aru + 1 + i
+ * </pre>
+ * Confined to the ring thread; does not allocate.
  */
 final class Acknowledgements {
-    private static final int SEQ = ExtensionEnvelope.RING_BODY;
-    private static final int LENGTH = SEQ + Integer.BYTES;
+    private static final int ARU = ExtensionEnvelope.RING_BODY;
+    private static final int DELIVERED = ARU + Integer.BYTES;
+    private static final int HELD = DELIVERED + Integer.BYTES;
+    private static final int LENGTH = HELD + Long.BYTES;
 
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
+    private final AcknowledgementTable table;
     private final Frame control;
+    private final NodeSet requesters = new NodeSet();
 
-    private final NodeSet witnesses = new NodeSet();
-    /** For each of {@link #witnesses}, the number up to which it has acknowledged. */
-    private final int[] acknowledgedBy = new int[NodeSet.MAX];
-    /** The number up to which the next token acknowledges. */
-    private int rotating;
-
-    /** The members whose witness this node is. */
-    private final NodeSet witnessed = new NodeSet();
-    /** For each of {@link #witnessed}, the number of its last message. */
-    private final int[] received = new int[NodeSet.MAX];
-    /** Those of {@link #witnessed} to which an acknowledgement is due. */
-    private final NodeSet due = new NodeSet();
+    /** Whether a frame has arrived since the last {@link #send}. */
+    private boolean mayBeDue;
+    /** The highest delivered number at the last {@link #send} or visit. */
+    private int announced;
+    /** The number for which delivery waited at the last visit, or else the last delivered one. */
+    private int awaitedAtVisit;
 
     Acknowledgements(final RingContext ring, final ReceiveWindow receiveWindow) {
         this.ring = ring;
         this.receiveWindow = receiveWindow;
+        this.table = receiveWindow.acknowledgements;
         this.control = new Frame(ring.options.arena().allocate(LENGTH, 8));
     }
 
-    /** Call it when a ring has been installed, and when the quorum rule has changed. */
-    void chooseWitnesses() {
-        final NodeSet members = ring.members();
-        final int position = members.indexOf(ring.myId);
-        final NodeSet partition = new NodeSet();
-        partition.add(ring.myId);
-        witnesses.clear();
-        for (int distance = 1; distance < members.size() && !isEnough(partition); distance++) {
-            final int predecessor = members.get(Math.floorMod(position - distance, members.size()));
-            partition.add(predecessor);
-            witnesses.add(predecessor);
-        }
-        Arrays.fill(acknowledgedBy, receiveWindow.highDelivered());
-        due.clear();
-        witnessed.clear();
-        partition.clear();
-        // A member needs this node if it is not quorate with the members in between.
-        for (int distance = 1; distance < members.size(); distance++) {
-            final int successor = members.get((position + distance) % members.size());
-            partition.add(successor);
-            if (isEnough(partition)) {
-                break;
-            }
-            witnessed.add(successor);
-        }
+    void onInstall() {
+        announced = receiveWindow.highDelivered();
+        awaitedAtVisit = announced;
     }
 
-    /** Returns whether these members are quorate and the others are not. With {@code two_node}, both can be. */
-    private boolean isEnough(final NodeSet partition) {
-        final NodeSet others = new NodeSet();
-        others.setDifference(ring.members(), partition);
-        return ring.quorumRule() == QuorumRule.NONE || ring.keepsQuorum(partition) && !ring.keepsQuorum(others);
+    /** Called for each new frame of the installed ring. */
+    void onMessage() {
+        mayBeDue = true;
     }
 
-    // ---- the sender
+    /** Records an acknowledgement, and returns whether it was valid. */
+    boolean onAcknowledgement(final Frame frame) {
+        final boolean isValid = ring.isMyFrame(frame, LENGTH)
+                && receiveWindow.isNear(frame.getInt(ARU))
+                && receiveWindow.isNear(frame.getInt(DELIVERED));
+        if (isValid) {
+            table.acknowledge(frame.nodeId(), frame.getInt(ARU), frame.getLong(HELD));
+            table.confirm(frame.getInt(DELIVERED));
+            mayBeDue = true;
+        }
+        return isValid;
+    }
 
-    /** Called when this node has sent these numbers without a rotating token. */
-    void await(final int first, final int last) {
-        if (witnesses.size() == 0) {
+    /**
+     * Delivers what a token confirms, and adds what this node knows to it. The token's aru confirms nothing while one member
+     * lacks a message, so a node that still waits at its second visit acknowledges again.
+     */
+    void onToken(final OrfToken token, final int passedAru) {
+        final boolean hasWaited = receiveWindow.awaitsQuorum();
+        receiveWindow.updateSafeEnd(token.aru, passedAru);
+        if (!ring.usesReservations()) {
             return;
         }
-        if (!receiveWindow.hasUnacknowledged()) {
-            rotating = first - 1;
-            Arrays.fill(acknowledgedBy, 0, witnesses.size(), rotating);
+        if (token.confirmed != 0 && receiveWindow.isNear(token.confirmed)) {
+            table.confirm(token.confirmed);
         }
-        receiveWindow.addUnacknowledged(first, last);
-    }
-
-    /** Called when a token visit ends. */
-    void beginRotation() {
-        rotating = receiveWindow.highSeq();
-    }
-
-    /** Called when a token arrives. Returns whether a message was waiting, and may now be deliverable. */
-    boolean endRotation() {
-        final boolean isAwaited = ring.state() == RingState.OPERATIONAL && receiveWindow.hasUnacknowledged();
-        if (isAwaited) {
-            receiveWindow.acknowledge(rotating);
+        if (hasWaited) {
+            receiveWindow.deliver();
         }
-        return isAwaited;
-    }
-
-    void onAcknowledgement(final Frame frame) {
-        if (ring.isMyFrame(frame, LENGTH)) {
-            onAcknowledged(frame.nodeId(), frame.getInt(SEQ));
+        announced = receiveWindow.highDelivered();
+        table.confirm(announced);
+        token.confirmed = table.confirmed();
+        final int awaited = announced + (receiveWindow.awaitsQuorum() ? 1 : 0);
+        if (awaited != announced && awaited == awaitedAtVisit) {
+            encode(receiveWindow.heldAboveAru());
+            ring.multicastToOthers(control, LENGTH);
         }
+        awaitedAtVisit = awaited;
     }
 
-    private void onAcknowledged(final int nodeId, final int seq) {
-        final int witness = receiveWindow.isUnacknowledged(seq) ? witnesses.indexOf(nodeId) : -1;
-        if (witness >= 0) {
-            acknowledgedBy[witness] = SequenceNumbers.max(acknowledgedBy[witness], seq);
-            int byAll = seq;
-            for (int i = 0; i < witnesses.size(); i++) {
-                byAll = SequenceNumbers.min(acknowledgedBy[i], byAll);
-            }
-            receiveWindow.acknowledge(byAll);
+    boolean mayBeDue() {
+        return mayBeDue;
+    }
+
+    /** Sends the acknowledgements that are due, if the ring is operational. One covers a whole receive batch. */
+    void send(final boolean isOperational) {
+        mayBeDue = false;
+        if (!isOperational) {
+            return;
         }
-    }
-
-    // ---- the witness
-
-    /** Handles a new frame of another member. */
-    void onMessage(final Frame frame) {
-        final int from = McastMessage.systemFrom(frame);
-        if (McastMessage.isSkip(frame)) {
-            onAcknowledged(from, McastMessage.skipCause(frame));
-        } else if (McastMessage.requestsAcknowledgement(frame) && witnessed.contains(from)) {
-            received[witnessed.indexOf(from)] = McastMessage.seq(frame);
-            due.add(from);
-        }
-    }
-
-    /** Called when this node has multicast a skip that names a number. */
-    void onSkipSent(final int cause) {
-        for (int i = due.size() - 1; i >= 0; i--) {
-            if (received[witnessed.indexOf(due.get(i))] == cause) {
-                due.remove(due.get(i));
+        final long held = receiveWindow.heldAboveAru();
+        final boolean isRequestedByAll = collectRequests(held);
+        if (hasDeliveredOwnRequest() || isRequestedByAll) {
+            encode(held);
+            ring.multicastToOthers(control, LENGTH);
+        } else if (requesters.size() > 0) {
+            encode(held);
+            for (int i = 0; i < requesters.size(); i++) {
+                ring.transport.sendToken(requesters.get(i), control.segment(), 0, LENGTH);
+                ring.transport.flush();
             }
         }
     }
 
-    boolean areDue() {
-        return due.size() > 0;
+    /**
+     * Finds the {@link #requesters} among the held messages that this node's own entry of the table does not cover yet.
+     *
+     * @return whether one of those messages needs an acknowledgement to all members
+     */
+    private boolean collectRequests(final long held) {
+        final int self = ring.members().indexOf(ring.myId);
+        final int aru = receiveWindow.aru();
+        final int end = aru + Long.SIZE - Long.numberOfLeadingZeros(held);
+        boolean isForAll = false;
+        requesters.clear();
+        for (int seq = table.aruOf(self) + 1; seq - end <= 0; seq++) {
+            final boolean isHeld = seq - aru <= 0 || (held >>> seq - aru - 1 & 1) != 0;
+            final Frame frame = isHeld && !table.hasAcknowledged(self, seq) ? receiveWindow.frame(seq) : null;
+            final int from = frame == null ? ring.myId : McastMessage.systemFrom(frame);
+            if (from != ring.myId && McastMessage.hasFlag(frame, McastMessage.ACKNOWLEDGE_TO_SENDER)) {
+                requesters.add(from);
+            } else if (from != ring.myId && McastMessage.hasFlag(frame, McastMessage.ACKNOWLEDGE_TO_ALL)) {
+                isForAll |= ring.members().size() <= ReservationTable.OWNERS_MAX || table.isNeededBy(from);
+            }
+        }
+        table.acknowledge(ring.myId, aru, held);
+        return isForAll;
     }
 
-    /** Sends the acknowledgements that are due. One covers all frames of a sender in a receive batch. */
-    void send() {
-        for (int i = 0; i < due.size(); i++) {
-            ring.beginFrame(control, ExtensionEnvelope.ACKNOWLEDGEMENT);
-            control.putInt(SEQ, received[witnessed.indexOf(due.get(i))]);
-            ring.transport.sendToken(due.get(i), control.segment(), 0, LENGTH);
-            ring.transport.flush();
+    /** Returns whether this node has just delivered a message that only it can know to be held by a quorum. */
+    private boolean hasDeliveredOwnRequest() {
+        boolean hasDelivered = false;
+        while (announced - receiveWindow.highDelivered() < 0) {
+            final Frame frame = receiveWindow.frame(++announced);
+            hasDelivered |= frame != null
+                    && McastMessage.systemFrom(frame) == ring.myId
+                    && McastMessage.hasFlag(frame, McastMessage.ACKNOWLEDGE_TO_SENDER);
         }
-        due.clear();
+        return hasDelivered && !table.isQuorumWithAnyOther(ring.myId);
+    }
+
+    private void encode(final long held) {
+        ring.beginFrame(control, ExtensionEnvelope.ACKNOWLEDGEMENT);
+        control.putInt(ARU, receiveWindow.aru());
+        control.putInt(DELIVERED, receiveWindow.highDelivered());
+        control.putLong(HELD, held);
     }
 }

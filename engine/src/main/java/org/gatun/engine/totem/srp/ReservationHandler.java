@@ -1,6 +1,5 @@
 package org.gatun.engine.totem.srp;
 
-import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.RingContext;
@@ -53,7 +52,6 @@ final class ReservationHandler {
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
     private final McastSender sender;
-    private final Acknowledgements acknowledgements;
     private final ReservationPolicy policy = new ReservationPolicy();
     /** The representative's table, or the latest copy of it. */
     private final ReservationTable table = new ReservationTable();
@@ -67,13 +65,8 @@ final class ReservationHandler {
     /** How many more messages the representative may admit before its next visit, or {@link #REFUSED}. */
     private int credit;
 
-    ReservationHandler(
-            final RingContext ring,
-            final ReceiveWindow receiveWindow,
-            final McastSender sender,
-            final Acknowledgements acknowledgements) {
+    ReservationHandler(final RingContext ring, final ReceiveWindow receiveWindow, final McastSender sender) {
         this.ring = ring;
-        this.acknowledgements = acknowledgements;
         this.receiveWindow = receiveWindow;
         this.sender = sender;
         this.control = new Frame(ring.options.arena().allocate(CONTENT + ReservationTable.LENGTH_MAX, 8));
@@ -108,13 +101,13 @@ final class ReservationHandler {
 
     /**
      * Raises the seq of a parked token that has arrived to the highest number in use. If this node has sent and the token
-     * did not know that number, or an acknowledgement is missing, it takes another rotation to confirm the message.
+     * did not know that number, it takes another rotation to confirm the message.
      */
     void onToken(final OrfToken token, final long nowNs) {
         token.parked = ring.isRep() ? isParked() : token.parked && isActive();
         final boolean awaitsConfirmation = ring.timers.isArmed(RingTimers.CONFIRMATION) || isOverdue();
         ring.timers.cancel(RingTimers.CONFIRMATION);
-        if (raiseSeq(token) && awaitsConfirmation || receiveWindow.hasUnacknowledged()) {
+        if (raiseSeq(token) && awaitsConfirmation) {
             awaitConfirmation(nowNs);
         }
     }
@@ -206,7 +199,7 @@ final class ReservationHandler {
             return true;
         }
         // After a pause of this process, messages are served before the confirmation timer expires.
-        if (isOverdue() || ring.tokenTimers.isLate(nowNs)) {
+        if (isOverdue() || ring.tokenTimers.isLate(nowNs) || ring.quorumRule().allowsDisjointQuorums()) {
             return false;
         }
         awaitConfirmation(nowNs);
@@ -239,7 +232,6 @@ final class ReservationHandler {
                 if (!sender.sendReserved(seq, nowNs)) {
                     return hasSent;
                 }
-                acknowledgements.await(seq, seq);
                 hasSent = true;
             }
         }
@@ -271,7 +263,6 @@ final class ReservationHandler {
             final int end = SequenceNumbers.min(limit, table.last(entry));
             final int seq = nextUnused(entry, ring.myId);
             if (SequenceNumbers.lessOrEqual(seq, end)) {
-                acknowledgements.onSkipSent(receiveWindow.highSeq());
                 sender.skip(seq, table.ownerCount(entry), (end - seq) / table.ownerCount(entry) + 1, nowNs);
             }
         }
@@ -307,7 +298,6 @@ final class ReservationHandler {
         if (!McastMessage.isSkip(frame)) {
             onSender(McastMessage.systemFrom(frame));
         }
-        acknowledgements.onMessage(frame);
         return isParked() || table.size() > 0;
     }
 
@@ -332,16 +322,12 @@ final class ReservationHandler {
         table.prune(aru);
         boolean isValid = !ring.isRep() && SequenceNumbers.less(table.end(aru), copy.end(aru));
         for (int entry = 0; entry < copy.size(); entry++) {
-            isValid &= isNear(copy.first(entry), aru) && isNear(copy.last(entry), aru);
+            isValid &= receiveWindow.isNear(copy.first(entry)) && receiveWindow.isNear(copy.last(entry));
         }
         if (isValid) {
             table.copy(copy, 0);
             table.prune(aru);
         }
-    }
-
-    private static boolean isNear(final int seq, final int aru) {
-        return Math.abs((long) (seq - aru)) < SortQueue.SIZE;
     }
 
     // ---- the representative

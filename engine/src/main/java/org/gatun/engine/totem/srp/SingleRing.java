@@ -296,6 +296,7 @@ public final class SingleRing implements TransportListener {
             case RingTimers.TOKEN_DEFERRAL -> tokenHandler.onDeferralTimer(nowNs);
             case RingTimers.MERGE_DETECT -> tokenHandler.onMergeTimer(nowNs);
             case RingTimers.CONFIRMATION -> tokenHandler.onConfirmationTimer();
+            case RingTimers.ACKNOWLEDGEMENT -> tokenHandler.onAcknowledgementTimer();
             case RingTimers.ROTATION_CHECK -> tokenHandler.onRotationCheckTimer(nowNs);
             case RingTimers.JOIN -> membership.onJoinTimer(nowNs);
             case RingTimers.CONSENSUS -> membership.onConsensusTimer(nowNs);
@@ -364,6 +365,7 @@ public final class SingleRing implements TransportListener {
     /** Reports that service synchronisation has completed, so that ordinary messages flow again. */
     public void synchronisationComplete() {
         sender.synchronised();
+        receiveWindow.acknowledgements.setRule(ring.quorumRule());
         membership.onSynchronised();
         if (sender.hasBacklog()) {
             tokenHandler.requestSend();
@@ -372,11 +374,13 @@ public final class SingleRing implements TransportListener {
 
     /**
      * Replaces the rule by which this node decides whether to give up its quorum at the fencing deadline, and which
-     * members must acknowledge its messages.
+     * members must hold a message before it is delivered.
      */
     public void updateQuorumRule(final QuorumRule rule) {
         ring.updateQuorumRule(rule);
-        tokenHandler.onQuorumRuleChanged();
+        if (sender.isSynchronised()) {
+            receiveWindow.acknowledgements.setRule(rule);
+        }
         membership.commit.onQuorumRuleChanged();
     }
 

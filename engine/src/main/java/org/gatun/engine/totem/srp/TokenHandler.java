@@ -17,6 +17,7 @@ import org.gatun.engine.totem.srp.state.TokenState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.HoldCancelMessage;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.MergeDetectMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
@@ -80,8 +81,6 @@ final class TokenHandler implements OrfTokenSource {
 
     /** The token's aru_addr at the same time. */
     private int lastAruAddr;
-    /** The token's count of holds and retransmissions at the same time. */
-    private int lastDelays;
     /** The token's aru when it last left this node. */
     private int passedAru;
     /** Consecutive visits on which the aru was unchanged and below the token's seq. */
@@ -107,14 +106,10 @@ final class TokenHandler implements OrfTokenSource {
         this.recovery = recovery;
         this.lastToken = ring.lastToken;
         this.acknowledgements = new Acknowledgements(ring, receiveWindow);
-        this.reservations = new ReservationHandler(ring, receiveWindow, sender, acknowledgements);
+        this.reservations = new ReservationHandler(ring, receiveWindow, sender);
         this.token = new OrfToken(ring.options.arena().allocate(OrfToken.LENGTH_MAX, 8));
         this.control = new Frame(
                 ring.options.arena().allocate(MergeDetectMessage.LENGTH + ExtensionEnvelope.CAPABILITIES_LENGTH, 8));
-    }
-
-    void onQuorumRuleChanged() {
-        acknowledgements.chooseWitnesses();
     }
 
     void requestCallback() {
@@ -148,6 +143,7 @@ final class TokenHandler implements OrfTokenSource {
         token.entries = 0;
         token.parked = false;
         token.rotations = 0;
+        token.confirmed = 0;
         token.reservations.clear();
         token.delays = ring.hasCTiming() ? 0 : 1;
         token.retransFlg = recovery.announceRetransmission() ? 1 : 0;
@@ -173,7 +169,6 @@ final class TokenHandler implements OrfTokenSource {
             }
             return;
         }
-        final boolean hasAcknowledged = isOurs && acknowledgements.endRotation();
         if (isOurs) {
             reservations.onToken(token, nowNs);
         } else if (ring.usesReservations()) {
@@ -196,10 +191,7 @@ final class TokenHandler implements OrfTokenSource {
         }
         ring.transport.discardPendingSends();
         if (ring.state() == RingState.OPERATIONAL) {
-            receiveWindow.updateSafeEnd(token.aru, passedAru);
-            if (hasAcknowledged) {
-                receiveWindow.deliver();
-            }
+            acknowledgements.onToken(token, passedAru);
             receiveWindow.freeMessages(token.aru, lastAru);
         }
         accept(isHolder, nowNs);
@@ -247,9 +239,6 @@ final class TokenHandler implements OrfTokenSource {
         // Without a busy member, the token has been parked or soon will be.
         final boolean mayHaveBeenHeld = holdExpected || wasParked || reservations.isActive() && token.rotations == 0;
         sender.beginVisit(token, mayHaveBeenHeld, nowNs);
-        final boolean hasRested = wasParked && token.delays != lastDelays;
-        lastDelays = token.delays;
-
         ring.lossRecovery.onToken(token.delays, nowNs);
         final boolean mayPark = reservations.beginVisit(token, isBusy(), nowNs) && !wasRequested;
         int allowed = sender.allowed(token);
@@ -263,7 +252,7 @@ final class TokenHandler implements OrfTokenSource {
         if (ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0)) {
             holdExpected = false;
         }
-        sendMessages(allowed, retransmitted, hasRested, nowNs);
+        sender.sendMessages(token, allowed, retransmitted, nowNs);
         updateAru();
         if (hasFailedToReceive(aruBefore, nowNs)) {
             ring.transport.flush();
@@ -299,11 +288,11 @@ final class TokenHandler implements OrfTokenSource {
             // Install only after the token has been passed on, so that delivery to the application does not delay it.
             membership.install(nowNs);
             lastAru = ring.firstSeq();
-            acknowledgements.chooseWitnesses();
+            acknowledgements.onInstall();
         }
         lastToken.expectHold(reservations.isParked() ? !ring.isRep() : holdExpected);
         timeRotation(nowNs);
-        deliverAndReport(hasCallback);
+        deliverAndReport(hasCallback, nowNs);
         heartbeat(!hold, nowNs);
         if (reservations.isParked()) {
             scheduleProbe(nowNs);
@@ -313,15 +302,6 @@ final class TokenHandler implements OrfTokenSource {
         } else if (ring.state() == RingState.RECOVERY && token.retransFlg == 0 && token.aru == token.seq) {
             // Recovery needs only a few more idle rotations, and a small seqno_unchanged_const would hold them up.
             cancelHold(nowNs);
-        }
-    }
-
-    /** Numbers messages with the token. One that has rested may have outlived a partition, and so proves nothing. */
-    private void sendMessages(final int allowed, final int before, final boolean hasRested, final long nowNs) {
-        final int next = token.seq + 1;
-        sender.sendMessages(token, allowed, before, hasRested, nowNs);
-        if (hasRested && sender.hasSentNew()) {
-            acknowledgements.await(next, token.seq);
         }
     }
 
@@ -344,6 +324,7 @@ final class TokenHandler implements OrfTokenSource {
     /** Returns whether this node needs the token to keep rotating, and to number the messages. */
     private boolean isBusy() {
         return ring.state() != RingState.OPERATIONAL
+                || ring.quorumRule().allowsDisjointQuorums()
                 || sender.isBusy()
                 || reservations.hasRefused()
                 || receiveWindow.isDeliveryBlocked()
@@ -455,9 +436,15 @@ final class TokenHandler implements OrfTokenSource {
         return ends;
     }
 
-    private void deliverAndReport(final boolean hasCallback) {
+    private void deliverAndReport(final boolean hasCallback, final long nowNs) {
         if (ring.state() == RingState.OPERATIONAL) {
             receiveWindow.deliver();
+        }
+        if (receiveWindow.awaitsQuorum()) {
+            // The representative holds the token for up to one probe timeout, and a rotation takes up to another.
+            ring.timers.armNs(RingTimers.ACKNOWLEDGEMENT, 2 * ring.lossRecovery.timeoutNs(), nowNs);
+        } else {
+            ring.timers.cancel(RingTimers.ACKNOWLEDGEMENT);
         }
         if (hasCallback) {
             ring.listener.onTokenSent();
@@ -467,7 +454,6 @@ final class TokenHandler implements OrfTokenSource {
     /** Stores the token, and then forwards or keeps it, according to {@code next}. */
     private void endVisit(final TokenState next, final long nowNs) {
         reservations.endVisit(token, next == TokenState.PASSED, nowNs);
-        acknowledgements.beginRotation();
         // Nothing has been delivered since the visit began, so the services have not packed a message that this would
         // miss.
         demand = reservations.isParked() && sender.hasBacklog() ? Demand.NEW : Demand.NONE;
@@ -533,7 +519,7 @@ final class TokenHandler implements OrfTokenSource {
         }
         // A stalled ring must keep its holds, or a member would use up its fail_recv_const visits too soon.
         final boolean waits = demand != Demand.NONE
-                || receiveWindow.isDeliveryBlocked() && isAruAdvancing()
+                || (receiveWindow.isDeliveryBlocked() || receiveWindow.awaitsQuorum()) && isAruAdvancing()
                 || reservations.isParked() && (ring.isRep() || reservations.isOverdue())
                 || membersExpectParking
                 // The request may have missed the representative, whose path from its predecessor carries the token.
@@ -548,7 +534,7 @@ final class TokenHandler implements OrfTokenSource {
 
     /** Returns whether {@link #doWork} is due. */
     boolean hasWork() {
-        return demand.isNew() || acknowledgements.areDue();
+        return demand.isNew() || acknowledgements.mayBeDue();
     }
 
     /** Acts on {@link #requestSend}, after the caller has queued its messages, and sends acknowledgements. */
@@ -556,8 +542,8 @@ final class TokenHandler implements OrfTokenSource {
         if (demand.isNew()) {
             send(nowNs);
         }
-        if (acknowledgements.areDue()) {
-            acknowledgements.send();
+        if (acknowledgements.mayBeDue()) {
+            acknowledgements.send(reservations.isActive());
         }
     }
 
@@ -598,7 +584,6 @@ final class TokenHandler implements OrfTokenSource {
      * @param isIdle whether nothing waits for this rotation, so that it need not be timed
      */
     private void continueVisit(final boolean isIdle, final long nowNs) {
-        final boolean wasHeld = lastToken.state().isHeld();
         lastToken.enter(TokenState.VISITING);
         if (ring.state() != RingState.OPERATIONAL || !lastToken.decodeInto(token)) {
             lastToken.enter(TokenState.NONE);
@@ -613,14 +598,14 @@ final class TokenHandler implements OrfTokenSource {
         }
         if (!ring.tokenTimers.isLate(nowNs)) {
             final int sent = sender.sentOnVisit();
-            sendMessages(Math.max(0, sender.allowed(token) - sent), sent, wasHeld, nowNs);
+            sender.sendMessages(token, Math.max(0, sender.allowed(token) - sent), sent, nowNs);
         }
         updateAru();
         final boolean hasCallback = demand.hasCallback();
         endBurst(nowNs);
         lastToken.expectHold(token.parked && isIdle);
         timeRotation(nowNs);
-        deliverAndReport(hasCallback);
+        deliverAndReport(hasCallback, nowNs);
         heartbeat(true, nowNs);
     }
 
@@ -687,16 +672,24 @@ final class TokenHandler implements OrfTokenSource {
 
     /** Handles a new frame of this ring, after it has been stored. */
     void onMessage(final Frame frame, final long nowNs) {
-
+        if (McastMessage.acknowledges(frame)) {
+            acknowledgements.onMessage();
+        }
         if (reservations.onMessage(frame)) {
             skipAndDeliver(nowNs);
         }
     }
 
     void onAcknowledgement(final Frame frame, final long nowNs) {
-        if (reservations.isActive() && receiveWindow.hasUnacknowledged()) {
-            acknowledgements.onAcknowledgement(frame);
+        if (reservations.isActive() && acknowledgements.onAcknowledgement(frame)) {
             skipAndDeliver(nowNs);
+        }
+    }
+
+    /** Called when no token has followed a visit at which delivery waited. The acknowledgements may have been lost. */
+    void onAcknowledgementTimer() {
+        if (receiveWindow.awaitsQuorum() && reservations.isParked() && !ring.isRep()) {
+            sendHoldCancel();
         }
     }
 

@@ -36,6 +36,11 @@ final class FencingDeadlineTest {
         }
 
         @Override
+        public long quorumVotes() {
+            return (nodes + deviceVotes) / 2 + 1;
+        }
+
+        @Override
         public boolean hasDevice() {
             return deviceVotes > 0;
         }
@@ -382,14 +387,16 @@ final class FencingDeadlineTest {
         cluster.loss = hop -> IntStream.of(ids).anyMatch(id -> hop.from() == id || hop.to().id == id);
     }
 
-    /** Heals the network, resumes nodes, and returns whether node 1 continues alone before it merges. */
+    /** Heals the network, resumes nodes, and returns whether node 1 continues alone before it stays in the merged ring. */
     private static boolean defersMerge(final ScriptedRing cluster, final int[] merged, final int... resumed) {
         final ScriptedNode node = cluster.node(1);
         cluster.loss = hop -> false;
         IntStream.of(resumed).forEach(id -> cluster.node(id).resume(false));
         cluster.runUntil(
-                "the merge", 2 * deadlineMs(cluster), all -> !node.views.isEmpty() && node.operational(merged));
-        return hasExpired(node);
+                "the merge",
+                2 * deadlineMs(cluster),
+                all -> !node.views.isEmpty() && node.operational(merged) && !node.isSynchronising);
+        return node.views.stream().anyMatch(view -> view.members().equals(List.of(1)));
     }
 
     /** Node 3 alone later makes a quorum with the nodes that it has evicted. */
@@ -406,7 +413,6 @@ final class FencingDeadlineTest {
             cluster.runUntil(
                     "a ring of one", deadlineMs(cluster), all -> all.node(3).operational(3));
             assertTrue(defersMerge(cluster, new int[] {1, 2, 3}, 1, 2));
-            assertEquals(List.of(1), cluster.node(1).views.getFirst().members());
         }
     }
 
@@ -427,15 +433,14 @@ final class FencingDeadlineTest {
             cluster.node(3).start();
             cluster.run(100);
 
-            defersMerge(cluster, new int[] {1, 2, 3}, 1);
-            assertEquals(List.of(1), cluster.node(1).views.getFirst().members());
+            assertTrue(defersMerge(cluster, new int[] {1, 2, 3}, 1));
         }
     }
 
-    /** Node 1 cannot have been evicted unnoticed, although the new ring forms only after node 3 has timed out. */
+    /** Only node 1 has its message, and the next quorum need not include it. No clock decides that. */
     @ParameterizedTest
     @ValueSource(ints = {0, 40, 80})
-    void shouldMergeAtOnceWithARestartedNodeAfterAShorterPause(final int percentOfTimeout) {
+    void shouldDeferAMergeWithARestartedNodeAfterAnyPause(final int percentOfTimeout) {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {
             sendUnacknowledged(cluster);
             cluster.node(2).kill();
@@ -444,62 +449,42 @@ final class FencingDeadlineTest {
             cluster.run(timeoutMs(cluster) * percentOfTimeout / 100);
             cluster.node(2).start();
 
-            assertFalse(defersMerge(cluster, new int[] {1, 2}, 1));
+            assertTrue(defersMerge(cluster, new int[] {1, 2}, 1));
         }
     }
 
-    /** Until the device has decided, a ring of node 1 alone would compete with node 2 for its vote. */
+    /** Nodes 2 and 3 have not formed a ring of their own, but they come without the message. */
     @ParameterizedTest
-    @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
-    void shouldDeferAMergeOnlyIfItHasSentAndTheOtherRingHasReportedItsQuorum(
-            final boolean hasSent, final boolean hasDeviceDecided, final boolean defers) {
-        try (ScriptedRing cluster = busyRing(2, 1, false)) {
-            cluster.run(200);
+    @ValueSource(booleans = {false, true})
+    void shouldDeferAMergeUntilItHasReportedThatItHasNoQuorum(final boolean hasSent) {
+        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+            final ScriptedNode node = cluster.node(1);
+            node.holdsSynchronisation = true;
             if (hasSent) {
                 sendUnacknowledged(cluster);
             }
-            cluster.node(2).holdsSynchronisation = !hasDeviceDecided;
+            cluster.loss = hop -> true;
+            cluster.node(2).pause();
+            cluster.node(3).pause();
+            cluster.runUntil("a ring of one", deadlineMs(cluster), all -> node.operational(1));
+            node.views.clear();
+            node.holdsSynchronisation = false;
+            assertEquals(hasSent, defersMerge(cluster, new int[] {1, 2, 3}, 2, 3));
+        }
+    }
+
+    /** A ring of node 1 alone would compete with node 2 for the device's vote. */
+    @Test
+    void shouldMergeAtOnceWithAQuorumDevice() {
+        try (ScriptedRing cluster = busyRing(2, 1, false)) {
+            sendUnacknowledged(cluster);
             pauseBehindACut(cluster, 1);
             cluster.runUntil(
                     "the eviction", deadlineMs(cluster), all -> all.node(2).operational(2));
             cluster.run(100);
-            cluster.node(2).holdsSynchronisation = false;
-            assertEquals(defers, defersMerge(cluster, new int[] {1, 2}, 1));
-        }
-    }
-
-    /** Node 2 reports that it has no quorum without node 1. A quorum device may still give it one. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldDeferAMergeOnlyIfTheOtherRingHasBecomeQuorate(final boolean becomesQuorate) {
-        try (ScriptedRing cluster = busyRing(2, 1, false)) {
-            sendUnacknowledged(cluster);
-            pauseBehindACut(cluster, 1);
-            cluster.node(2).ring.updateQuorumRule(QuorumRule.NONE);
-            cluster.run(deadlineMs(cluster));
-            if (becomesQuorate) {
-                cluster.node(2).ring.updateQuorumRule(new Majority(2, 1));
-            }
-            assertEquals(becomesQuorate, defersMerge(cluster, new int[] {1, 2}, 1));
-        }
-    }
-
-    /** Node 3 has evicted node 1, and has then missed its return. */
-    @Test
-    void shouldMergeAtOnceIfItHasBeenQuorateSinceItsEviction() {
-        try (ScriptedRing cluster = busyRing(3, 0, false)) {
-            pauseBehindACut(cluster, 1);
-            cluster.run(deadlineMs(cluster));
-            pauseBehindACut(cluster, 3);
-            cluster.node(1).resume(false);
-            cluster.run(2 * deadlineMs(cluster));
-            assertTrue(cluster.node(1).operational(1, 2));
-            cluster.node(1).gathers.clear();
-            cluster.node(1).views.clear();
-            sendUnacknowledged(cluster);
-            pauseBehindACut(cluster, 2);
-            cluster.run(cluster.node(1).parameters.token());
-            assertFalse(defersMerge(cluster, new int[] {1, 3}, 3));
+            assertFalse(defersMerge(cluster, new int[] {1, 2}, 1));
+            cluster.run(100);
+            assertTrue(cluster.node(2).events.contains("1:2"));
         }
     }
 
@@ -512,25 +497,6 @@ final class FencingDeadlineTest {
             cluster.run(deadlineMs(cluster));
             cluster.node(3).ring.updateQuorumRule(new Majority(1, 0));
             assertFalse(defersMerge(cluster, new int[] {1, 2, 3}, 1, 2));
-        }
-    }
-
-    /** The ring of node 1 alone waits for the quorum device, which has chosen node 2. */
-    @Test
-    void shouldDeferAMergeUntilItHasReportedARingOfItsOwn() {
-        try (ScriptedRing cluster = busyRing(2, 1, false)) {
-            final ScriptedNode node = cluster.node(1);
-            node.holdsSynchronisation = true;
-            sendUnacknowledged(cluster);
-            cluster.run(timeoutMs(cluster) + 100);
-            assertTrue(node.operational(1));
-            cluster.loss = hop -> false;
-            cluster.run(node.parameters.token());
-            assertTrue(hasExpired(node) && node.operational(1));
-            node.holdsSynchronisation = false;
-            node.ring.updateQuorumRule(QuorumRule.NONE);
-            node.completeSynchronisation();
-            cluster.runUntil("the merge", timeoutMs(cluster), all -> node.operational(1, 2));
         }
     }
 

@@ -148,9 +148,9 @@ final class ReservationTest {
     /** A pmxcfs write is a burst of messages, each sent when the previous one has been delivered. */
     @Test
     void shouldGiveEachBurstAnExclusiveReservationAtItsFirstMessage() {
-        try (ScriptedRing cluster = ring(4)) {
+        try (ScriptedRing cluster = ring(3)) {
             takeTurns(cluster, 2, 2, 2, 2);
-            for (final int sender : new int[] {3, 4, 2, 1, 3}) {
+            for (final int sender : new int[] {3, 2, 1, 3}) {
                 cluster.run(IDLE_MS);
                 assertTrue(hopsToOthers(cluster, sender) <= 3);
                 for (int i = 0; i < 5; i++) {
@@ -190,8 +190,9 @@ final class ReservationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 1", "3, 1", "4, 2", "5, 2", "8, 4"})
-    void shouldAcknowledgeASoleSenderByJustEnoughMembersForAMajority(final int size, final int acknowledgements) {
+    @CsvSource({"2, 1", "3, 2", "4, 3", "5, 4", "6, 3", "8, 4"})
+    void shouldAcknowledgeASoleSenderByAllOfASmallRingAndOtherwiseByAMajority(
+            final int size, final int acknowledgements) {
         try (ScriptedRing cluster = ring(size)) {
             takeTurns(cluster, 2, 2, 2, 2);
             assertEquals(acknowledgements, countAcknowledgements(cluster, 2));
@@ -228,46 +229,28 @@ final class ReservationTest {
         }
     }
 
-    /** With {@code lms}, the device has two votes, and may give them to node 3. */
-    @Test
-    void shouldWaitForEnoughMembersToBeQuorateWithoutTheQuorumDevice() {
-        try (ScriptedRing cluster = ring(3)) {
-            cluster.nodes.forEach(node -> node.ring.updateQuorumRule(new FencingDeadlineTest.Majority(3, 2)));
-            takeTurns(cluster, 2, 2, 2, 2);
-            assertEquals(2, countAcknowledgements(cluster, 2));
-            cluster.node(2).takeEvents();
-            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
-            cluster.node(2).send(1);
-            cluster.run(IDLE_MS);
-            assertEquals(List.of(), cluster.node(2).events);
-        }
-    }
-
-    @Test
-    void shouldWaitIfEitherOfTwoNodesIsQuorateAlone() {
-        try (ScriptedRing cluster = ring(2)) {
-            cluster.nodes.forEach(node -> node.ring.updateQuorumRule(new FencingDeadlineTest.Majority(1, 0)));
-            takeTurns(cluster, 2, 2, 2, 2);
-            assertEquals(1, countAcknowledgements(cluster, 2));
-
-            cluster.node(2).takeEvents();
-            cluster.loss = hop -> true;
-            cluster.node(2).send(1);
-            cluster.run(IDLE_MS);
-            assertEquals(List.of(), cluster.node(2).events);
-        }
-    }
-
     @Test
     void shouldNotWaitIfOnlyItIsQuorateAlone() {
         try (ScriptedRing cluster = ring(2)) {
-            cluster.nodes.forEach(node -> node.ring.updateQuorumRule(
-                    partition -> IntStream.of(partition).anyMatch(id -> id == 2)
-                            ? QuorumRule.Outcome.UNCHANGED
-                            : QuorumRule.Outcome.LOST));
+            final QuorumRule rule = new QuorumRule() {
+                @Override
+                public Outcome apply(final int[] partition) {
+                    return IntStream.of(partition).anyMatch(id -> id == 2) ? Outcome.UNCHANGED : Outcome.LOST;
+                }
+
+                @Override
+                public int votesOf(final int nodeId) {
+                    return nodeId;
+                }
+
+                @Override
+                public long quorumVotes() {
+                    return 2;
+                }
+            };
+            cluster.nodes.forEach(node -> node.ring.updateQuorumRule(rule));
             takeTurns(cluster, 2, 2, 2, 2);
             assertEquals(1, hops(cluster, 2));
-            assertFalse(cluster.wire.stream().anyMatch(sent -> isAcknowledgement(sent.bytes())));
         }
     }
 
@@ -402,7 +385,8 @@ final class ReservationTest {
             for (final ScriptedRing.Sent sent : recorded.reversed()) {
                 cluster.run(PROMPT_MS);
                 for (int length = ExtensionEnvelope.BODY; length <= sent.bytes().length; length++) {
-                    cluster.node(sent.to()).inject(Arrays.copyOf(sent.bytes(), length));
+                    cluster.node(sent.to() == 0 ? sent.from() % 4 + 1 : sent.to())
+                            .inject(Arrays.copyOf(sent.bytes(), length));
                 }
                 // A replayed request is served like a new one, which may unpark the token for a moment.
                 cluster.run(envelope(sent.bytes()) == ExtensionEnvelope.RESERVATION_REQUEST ? PROMPT_MS : 0);

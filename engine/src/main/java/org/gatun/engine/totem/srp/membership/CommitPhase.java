@@ -2,7 +2,6 @@ package org.gatun.engine.totem.srp.membership;
 
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
-import java.util.Arrays;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
@@ -72,24 +71,6 @@ public final class CommitPhase {
     public void onQuorumRuleChanged() {
         if (ring.quorumRule() != QuorumRule.NONE) {
             quorateSeq = reportedSeq;
-        }
-    }
-
-    /**
-     * Gives up the quorum if a later ring has been quorate without this node's last messages. Its clients would otherwise
-     * take their delivery for completed writes. The other members prove that, whatever this node's clock shows.
-     *
-     * <p>A member that has restarted names no quorate ring, nor does a token that has passed a C node. After a long pause,
-     * this node then assumes the worst, unless a ring of its own could take a quorum device's vote from the others.
-     */
-    private void deferMergeIfEvicted(final long nowNs) {
-        final boolean isInDoubt =
-                deadline.mayHaveMissedEviction() && !ring.quorumRule().hasDevice();
-        if (Arrays.stream(token.quorateSeq, 0, token.members.size())
-                        .anyMatch(seq -> seq > quorateSeq || seq == 0 && isInDoubt)
-                && recovery.holdsEvents()) {
-            ring.trace.mergeDeferred();
-            deadline.expire(nowNs);
         }
     }
 
@@ -216,7 +197,6 @@ public final class CommitPhase {
                     ring.detector.onCommitted(token);
                     deadline.onCommitted(token, nowNs);
                     recovery.enter(token, nowNs);
-                    deferMergeIfEvicted(nowNs);
                 }
             }
             case RECOVERY -> {

@@ -67,9 +67,6 @@ public final class FencingDeadline {
 
     private State state = State.STOPPED;
 
-    /** When the last token of the working ring arrived. */
-    private long workingNs;
-
     private long deadlineNs;
     /** When the next check is due. A late check reveals a pause of this process. */
     private long checkNs;
@@ -98,7 +95,6 @@ public final class FencingDeadline {
             presentUntilNs[i] = nowNs;
             sharedSeq[i] = ring.seq();
         }
-        workingNs = ring.counters.lastTokenRxNs;
         deadlineNs = lastTokenNs + timeoutNs();
         scheduleCheck(nowNs);
     }
@@ -186,11 +182,6 @@ public final class FencingDeadline {
         for (int i = 0; i < ring.newMembers().size(); i++) {
             setPresent(ring.newMembers().get(i), true, arrivalNs);
         }
-    }
-
-    /** Returns whether this node has been paused for long enough to be evicted, since it last had a working ring. */
-    boolean mayHaveMissedEviction() {
-        return ring.pauseDetector.hasTimedOutSince(workingNs);
     }
 
     /** Gives up the quorum without waiting for the deadline. */

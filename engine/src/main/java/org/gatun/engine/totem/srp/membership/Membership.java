@@ -503,7 +503,7 @@ public final class Membership {
     public void install(final long nowNs) {
         excluded.setDifference(ring.members(), ring.newMembers());
         excluded.setDifference(excluded, detector.departed());
-        recovery.enterOperational(leaving);
+        final boolean defersMerge = recovery.enterOperational(leaving);
         detector.onInstall();
         deadline.onInstall(nowNs);
         filter.onInstall();
@@ -515,6 +515,10 @@ public final class Membership {
         proposal.onInstall();
         leaving.clear();
         ring.pauseDetector.restart(nowNs);
+        if (defersMerge) {
+            ring.trace.mergeDeferred();
+            deadline.expire(nowNs);
+        }
     }
 
     /** Called when the services have reported the quorum of the installed ring. */

@@ -4,6 +4,7 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import java.util.Arrays;
 import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
@@ -53,6 +54,8 @@ public final class Recovery {
     private int flagVisits;
     /** Whether the services hold back messages of an earlier ring until they have reported the next quorum. */
     private boolean areEventsHeld;
+    /** The ring of the last recovery, if this node aborted it but kept its messages together with a quorum. */
+    private RingId keptRing;
 
     public Recovery(final RingContext ring, final ReceiveWindow receiveWindow, final McastSender sender) {
         this.ring = ring;
@@ -85,8 +88,12 @@ public final class Recovery {
                 allReceived &= token.received[i] != 0;
                 low = SequenceNumbers.min(low, token.aru[i]);
                 highDelivered = SequenceNumbers.max(highDelivered, token.highDelivered[i]);
+            } else if (keptRing != null && token.comesFrom(i, keptRing.representative(), keptRing.sequence())) {
+                // A member has installed that ring, so all its transitional members have kept the same messages.
+                receiveWindow.confirmKept();
             }
         }
+        keptRing = null;
         if (!allReceived) {
             ring.trace.recoveryOriginates(sender.originate(low, oldRing.highSeq(), transMembers.size()));
         }
@@ -103,9 +110,10 @@ public final class Recovery {
         ring.enter(RingState.RECOVERY, null);
     }
 
-    /** Returns whether the clients would get messages of this node that no quorum has, only after the next quorum report. */
-    boolean holdsEvents() {
-        return areEventsHeld || receiveWindow.hasUnacknowledged() && !ring.keepsQuorum(transMembers);
+    /** Returns whether the transitional members are a quorum. A node that is not synchronised knows that only if all are. */
+    private boolean isQuorum() {
+        return transMembers.size() == ring.members().size()
+                || ring.quorumRule() != QuorumRule.NONE && ring.keepsQuorum(transMembers);
     }
 
     void onSynchronised() {
@@ -153,8 +161,8 @@ public final class Recovery {
     }
 
     /**
-     * Aborts any recovery in progress without installing the ring. Recovered messages are kept only if safe delivery requires it.
-     * Otherwise they are dropped, as in C corosync.
+     * Aborts any recovery in progress without installing the ring. Recovered messages are kept if another member may have
+     * installed it. In a ring with a C member they are dropped, as in C corosync.
      */
     void abort() {
         if (ring.state() == RingState.RECOVERY
@@ -162,6 +170,7 @@ public final class Recovery {
                 && retransFlgCount >= QUIET_VISITS
                 && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
             receiveWindow.keepRecovered(transMembers);
+            keptRing = isQuorum() ? ring.id() : null;
         }
     }
 
@@ -170,20 +179,23 @@ public final class Recovery {
      * the new ring.
      *
      * @param leaving the nodes that have sent a leave message
+     * @return true if clients must learn of the loss of quorum before they get those messages, and other nodes have joined
+     *     that could make the new ring quorate. This node must then form a ring of its own first.
      */
-    void enterOperational(final NodeSet leaving) {
+    boolean enterOperational(final NodeSet leaving) {
         check(
                 ring.state() == RingState.RECOVERY && rotationCounter == 2,
                 "a ring is installed only after its recovery is complete");
         check(transMembers.isSubsetOf(ring.newMembers()), "the transitional members are members of the new ring");
         receiveWindow.unpackRecovered();
-        areEventsHeld = holdsEvents();
+        receiveWindow.acknowledgements.confirm(isQuorum() ? oldRing.highSeq() : highDelivered);
+        // The messages that a quorum holds go first. They may end a synchronisation, which would release the events.
+        receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
+        areEventsHeld |= receiveWindow.hasUnconfirmed(transMembers);
         if (areEventsHeld) {
             ring.listener.onUnacknowledgedMessages();
         }
-        if (receiveWindow.hasUnacknowledged()) {
-            receiveWindow.acknowledge(oldRing.highSeq());
-        }
+        receiveWindow.acknowledgements.confirm(oldRing.highSeq());
         receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
         left.setDifference(ring.members(), transMembers);
         joined.setDifference(ring.newMembers(), transMembers);
@@ -200,5 +212,6 @@ public final class Recovery {
         receiveWindow.adoptRecoveryQueue();
         ring.trace.membershipFormed(id, ring.members().toArray(), joined.toArray(), left.toArray(), failed.toArray());
         ring.enter(RingState.OPERATIONAL, null);
+        return areEventsHeld && joined.size() > 0;
     }
 }

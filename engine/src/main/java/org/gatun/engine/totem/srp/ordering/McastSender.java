@@ -5,6 +5,7 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 import java.util.ArrayDeque;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
@@ -43,6 +44,12 @@ public final class McastSender {
      */
     private static final int MIN_SPLIT_LENGTH = 1200;
 
+    /**
+     * The largest ring that multicasts acknowledgements, which saves a delay. Half of its members then send one to all,
+     * and a larger ring would need more datagrams than C corosync.
+     */
+    private static final int ACKNOWLEDGE_TO_ALL_MAX = 8;
+
     private final RingContext ring;
     private final FramePool frames;
     private final ReceiveWindow receiveWindow;
@@ -77,6 +84,9 @@ public final class McastSender {
 
     private int idleVisits;
     private int globalSeqno;
+    /** The number of this node's last message, or a delivered one. */
+    private int lastSent;
+
     private boolean sentNew;
     /** Whether the last visit sent messages, and no unused reservation could have held back the aru. */
     private boolean awaitsFeedback;
@@ -196,6 +206,11 @@ public final class McastSender {
         waitingTransAck = false;
     }
 
+    /** Returns whether the services have reported the quorum of the installed ring. */
+    public boolean isSynchronised() {
+        return !waitingTransAck;
+    }
+
     // ---- the steps of a token visit, in call order
 
     /**
@@ -215,6 +230,7 @@ public final class McastSender {
         isFurtherPart = false;
         sentReserved = 0;
         followsHold = mayHaveBeenHeld;
+        lastSent = dependency();
         congestion.beginVisit(
                 ring.parameters().maxMessages(),
                 ring.network.receiveBufferBytes(),
@@ -336,10 +352,8 @@ public final class McastSender {
      * Multicasts at most {@code allowed} queued messages and updates the token's fcc and backlog.
      *
      * @param before the number of messages already sent during this visit
-     * @param hasRested whether the token may have waited while it was parked, so that the messages need acknowledgements
      */
-    public void sendMessages(
-            final OrfToken token, final int allowed, final int before, final boolean hasRested, final long nowNs) {
+    public void sendMessages(final OrfToken token, final int allowed, final int before, final long nowNs) {
         check(ring.lastToken.state() == TokenState.VISITING, "the token numbers messages only during a visit");
         check(ring.isMyRing(token.ringRep, token.ringSeq), "messages are numbered by their own ring's token");
         int left = Math.max(0, allowed - sentReserved);
@@ -372,10 +386,8 @@ public final class McastSender {
             if (frame == null) {
                 break;
             }
-            if (hasRested) {
-                McastMessage.requestAcknowledgement(frame);
-            }
-            multicastNew(frame, ++token.seq, nowNs);
+            // The token keeps rotating for a backlog, and acknowledges without further datagrams.
+            multicastNew(frame, ++token.seq, hasBacklog() ? 0 : McastMessage.ACKNOWLEDGE_TO_SENDER, nowNs);
             sent += isFurtherPart ? 0 : 1;
             isFurtherPart = !recovering && restartLength == 0 && isSplitting();
         }
@@ -404,8 +416,10 @@ public final class McastSender {
         if (frame == null) {
             return false;
         }
-        McastMessage.requestAcknowledgement(frame);
-        multicastNew(frame, seq, nowNs);
+        final boolean isForAll = ring.members().size() <= ACKNOWLEDGE_TO_ALL_MAX
+                && !receiveWindow.acknowledgements.isQuorumWithAnyOther(ring.myId);
+        multicastNew(
+                frame, seq, isForAll ? McastMessage.ACKNOWLEDGE_TO_ALL : McastMessage.ACKNOWLEDGE_TO_SENDER, nowNs);
         sentReserved += isFurtherPart ? 0 : 1;
         isFurtherPart = restartLength == 0 && isSplitting();
         ring.counters.reservedFrames++;
@@ -415,10 +429,11 @@ public final class McastSender {
     /** Gives up {@code count} reserved numbers, from {@code first} on at intervals of {@code stride}. */
     public void skip(final int first, final int stride, final int count, final long nowNs) {
         if (receiveWindow.isInWindow(first)) {
-            final PooledFrame frame = frames.allocate(McastMessage.LENGTH);
+            final PooledFrame frame = frames.allocate(McastMessage.SKIP_LENGTH);
             McastMessage.write(frame, TotemHeader.NOT_ENCAPSULATED, ring.myId, McastMessage.AGREED);
+            frame.putLong(McastMessage.LENGTH, receiveWindow.heldAboveAru());
             McastMessage.setSkip(frame, first, stride, Math.min(count, McastMessage.SKIP_MAX));
-            multicastNew(frame, first, nowNs);
+            multicast(frame, first, nowNs);
             ring.counters.skipFrames++;
         }
     }
@@ -427,8 +442,31 @@ public final class McastSender {
         return restartLength > 0 ? nextRestartPacket(restartLength) : nextNewMessage();
     }
 
-    private void multicastNew(final PooledFrame frame, final int seq, final long nowNs) {
-        final int thisSeqno = McastMessage.isSkip(frame) ? receiveWindow.highSeq() : globalSeqno++;
+    /**
+     * Multicasts a message. It is uniform if the ring is quorate, all members support that, and quorums intersect.
+     *
+     * @param request the acknowledgement that a uniform message requests, or 0
+     */
+    private void multicastNew(final PooledFrame frame, final int seq, final int request, final long nowNs) {
+        if (ring.state() == RingState.OPERATIONAL
+                && !waitingTransAck
+                && ring.usesReservations()
+                && ring.quorumRule() != QuorumRule.NONE
+                && !ring.quorumRule().allowsDisjointQuorums()) {
+            McastMessage.setUniform(frame, seq, dependency(), receiveWindow.aru(), request);
+        }
+        lastSent = seq;
+        multicast(frame, seq, nowNs);
+    }
+
+    private int dependency() {
+        return ring.state() == RingState.OPERATIONAL
+                ? SequenceNumbers.max(lastSent, receiveWindow.highDelivered())
+                : lastSent;
+    }
+
+    private void multicast(final PooledFrame frame, final int seq, final long nowNs) {
+        final int thisSeqno = McastMessage.isSkip(frame) ? receiveWindow.aru() : globalSeqno++;
         McastMessage.stamp(frame, seq, thisSeqno, ring.rep(), ring.seq());
         receiveWindow.addOwn(seq, frame);
         if (isQuiet(nowNs)) {
@@ -613,6 +651,7 @@ public final class McastSender {
         segmenter.beginRing();
         yielding = false;
         seqAtLastVisit = ring.firstSeq() - 1;
+        lastSent = ring.firstSeq();
         trc = 0;
         pbl = 0;
         cbl = 0;

@@ -19,8 +19,10 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
  * The receive window of the ring: stores received and locally originated messages, tracks the aru, requests
- * retransmissions, delivers messages in order and frees those that all members have. Does not allocate after warm-up.
- * Confined to the ring thread.
+ * retransmissions, delivers messages in order and frees those that all members have.
+ *
+ * <p>This node <em>holds</em> a message once it has that and all numbers up to its {@linkplain McastMessage#dependency
+ * dependency}. Every recovery in which it takes part then delivers the message. Does not allocate after warm-up. Confined to the ring thread.
  */
 public final class ReceiveWindow {
     /** A message counts as lost on the second visit that misses it, which tolerates a rotation of reordering. */
@@ -31,6 +33,8 @@ public final class ReceiveWindow {
 
     /** The least {@link #requestLimit}: the run of requests from which a sender recognises a tail drop. */
     private static final int REQUESTS_MIN = HybridCongestionController.TAIL_DROP_RUN;
+
+    public final AcknowledgementTable acknowledgements;
 
     final RecoveryFrames recoveryFrames;
 
@@ -56,19 +60,16 @@ public final class ReceiveWindow {
 
     private int lastRequested;
 
-    /** This node's messages above this number, up to {@link #unacknowledgedEnd}, await acknowledgement. */
-    private int acknowledged;
-
-    private int unacknowledgedEnd;
-
     public ReceiveWindow(final RingContext ring) {
         this.ring = ring;
         this.frames = ring.frames;
         this.oldRing = ring.oldRing;
         this.recoveryFrames = new RecoveryFrames(ring);
+        this.acknowledgements = new AcknowledgementTable(ring);
         this.regular = new SortQueue(ring.firstSeq());
         this.recovery = new SortQueue(ring.firstSeq());
         this.highDelivered = ring.firstSeq();
+        acknowledgements.reset(highDelivered);
         resetSequenceNumbers();
     }
 
@@ -112,11 +113,15 @@ public final class ReceiveWindow {
     }
 
     /**
-     * Advances the aru. Each further number of a skip gets a skip of the rest, so that it is retransmitted, recovered and
-     * freed like any message.
+     * Advances the aru, and records what the frame acknowledges. Each further number of a skip gets a skip of the rest, so
+     * that it is retransmitted, recovered and freed like any message.
      */
     private void onStored(final int seq, final Frame frame) {
         highSeqReceived = SequenceNumbers.max(highSeqReceived, seq);
+        if (McastMessage.acknowledges(frame) && !oldRing.isSaved() && isNear(McastMessage.senderAru(frame))) {
+            acknowledgements.acknowledge(
+                    McastMessage.systemFrom(frame), McastMessage.senderAru(frame), McastMessage.senderHeld(frame));
+        }
         if (McastMessage.isSkip(frame) && !oldRing.isSaved()) {
             final int stride = McastMessage.skipStride(frame);
             for (int count = McastMessage.skipCount(frame) - 1, next = seq + stride;
@@ -149,11 +154,23 @@ public final class ReceiveWindow {
         return current().inRange(seq);
     }
 
-    /**
-     * Returns the frame with the given sequence number for retransmission, or null if it is missing or no buffer is
-     * available.
-     */
-    Frame frame(final int seq) {
+    /** Returns whether a number from a peer is less than a window away from the aru, as all valid ones are. */
+    public boolean isNear(final int seq) {
+        return Math.abs((long) (seq - myAru)) < SortQueue.SIZE;
+    }
+
+    /** Returns a mask with bit i set if this node holds the message {@code aru() + 1 + i} of the installed ring. */
+    public long heldAboveAru() {
+        long held = 0;
+        for (int i = Math.min(Long.SIZE, highSeqReceived - myAru) - 1; i > 0; i--) {
+            final Frame frame = regular.get(myAru + 1 + i);
+            held |= frame != null && McastMessage.dependency(frame) - myAru <= 0 ? 1L << i : 0;
+        }
+        return held;
+    }
+
+    /** Returns the frame with the given sequence number, or null if it is missing or no buffer is available. */
+    public Frame frame(final int seq) {
         return ring.state() == RingState.RECOVERY ? recoveryFrames.frame(seq) : regular.get(seq);
     }
 
@@ -240,32 +257,18 @@ public final class ReceiveWindow {
                 || ring.hasCMember() && ring.network.awaitsKeyActivation();
     }
 
-    /** Stops delivery at this node's messages in a range of numbers, above all earlier ranges, until {@link #acknowledge}. */
-    public void addUnacknowledged(final int first, final int last) {
-        acknowledged = hasUnacknowledged() ? acknowledged : first - 1;
-        unacknowledgedEnd = last;
+    /** Returns whether the next message in order is here, but not known to be held by a quorum. */
+    public boolean awaitsQuorum() {
+        return ring.state() == RingState.OPERATIONAL && isUnconfirmed(regular.get(highDelivered + 1));
     }
 
-    public boolean hasUnacknowledged() {
-        return acknowledged != unacknowledgedEnd;
+    private boolean isUnconfirmed(final Frame frame) {
+        return frame != null
+                && McastMessage.isUniform(frame)
+                && !acknowledgements.isHeldByQuorum(McastMessage.seq(frame), McastMessage.systemFrom(frame));
     }
 
-    /** Returns whether a number is that of a message of this node at which delivery stops. */
-    public boolean isUnacknowledged(final int seq) {
-        final Frame frame = Integer.compareUnsigned(seq - acknowledged - 1, unacknowledgedEnd - acknowledged) < 0
-                ? regular.get(seq)
-                : null;
-        return frame != null && McastMessage.systemFrom(frame) == ring.myId && !McastMessage.isSkip(frame);
-    }
-
-    /** Allows the delivery of this node's messages up to a number. Delivers nothing. */
-    public void acknowledge(final int seq) {
-        acknowledged = SequenceNumbers.less(seq, unacknowledgedEnd)
-                ? SequenceNumbers.max(acknowledged, seq)
-                : unacknowledgedEnd;
-    }
-
-    /** Delivers messages up to the next gap, unacknowledged message, or safe message that some member may not have yet. */
+    /** Delivers messages up to the next gap, or the next message that still waits for a quorum or for all members. */
     public void deliver() {
         check(!oldRing.isSaved(), "ordinary delivery stops from the commit until a ring is installed");
         deliver(highSeqReceived, safeEnd, null);
@@ -273,20 +276,20 @@ public final class ReceiveWindow {
 
     /**
      * Returns whether {@link #deliver()} is blocked on a safe message that some member may not have yet. Also true if
-     * this node's own messages have not been passed to it yet, but not if an agreed one awaits acknowledgement.
+     * this node's own messages have not been passed to it yet, but not if an agreed one awaits a quorum.
      */
     public boolean isDeliveryBlocked() {
         return ring.state() == RingState.OPERATIONAL
                 && SequenceNumbers.less(highDelivered, myAru)
-                && (!isUnacknowledged(highDelivered + 1) || McastMessage.isSafe(regular.get(highDelivered + 1)));
+                && (!awaitsQuorum() || McastMessage.isSafe(regular.get(highDelivered + 1)));
     }
 
     /**
      * Delivers messages up to {@code end}.
      *
      * @param heldAfter delivery stops at the first safe message above this sequence number
-     * @param senders null to stop at the first gap. Otherwise gaps are skipped, and only owed messages and those from
-     *     these nodes are delivered.
+     * @param senders null to stop at the first gap. Otherwise gaps are skipped, and only the messages that a recovery
+     *     with these transitional members keeps are delivered.
      */
     public void deliver(final int end, final int heldAfter, final NodeSet senders) {
         int count = end - highDelivered;
@@ -307,18 +310,21 @@ public final class ReceiveWindow {
                 continue;
             }
             check(McastMessage.seq(frame) == seq, "messages are delivered in sequence");
-            if (McastMessage.isSafe(frame) && SequenceNumbers.less(heldAfter, seq) || isUnacknowledged(seq)) {
+            if (McastMessage.isSafe(frame) && SequenceNumbers.less(heldAfter, seq) || isUnconfirmed(frame)) {
                 return;
             }
             highDelivered = seq;
-            if (McastMessage.isSkip(frame)
-                    || senders != null
-                            && !senders.contains(McastMessage.systemFrom(frame))
-                            && !McastMessage.isOwed(frame)) {
-                continue;
+            if (!McastMessage.isSkip(frame) && (senders == null || isKept(frame, senders))) {
+                ring.listener.onPacket(frame);
             }
-            ring.listener.onPacket(frame);
         }
+    }
+
+    /** Returns whether a recovery with these transitional members delivers a message of the old ring. */
+    private boolean isKept(final Frame frame, final NodeSet senders) {
+        return senders.contains(McastMessage.systemFrom(frame))
+                || McastMessage.isOwed(frame)
+                || McastMessage.dependency(frame) - oldRing.aru() <= 0;
     }
 
     /**
@@ -327,6 +333,7 @@ public final class ReceiveWindow {
      */
     public void updateSafeEnd(final int tokenAru, final int passedAru) {
         safeEnd = SequenceNumbers.min(tokenAru, passedAru);
+        acknowledgements.acknowledgeForAll(safeEnd);
     }
 
     /** Frees the delivered messages that all members have, according to the token's aru on two successive visits. */
@@ -377,36 +384,47 @@ public final class ReceiveWindow {
         recoveryFrames.begin(recovery, regular);
     }
 
-    /** Moves recovered messages of the old ring into its queue. */
+    /** Moves recovered messages of the old ring into its queue, and advances its aru. */
     public void unpackRecovered() {
         recoveryFrames.unpack(myAru);
+        while (oldRing.aru() != oldRing.highSeq() && regular.contains(oldRing.aru() + 1)) {
+            oldRing.advanceAru(oldRing.aru() + 1);
+        }
+    }
+
+    /** Returns whether a recovery with these transitional members would deliver a message that no quorum may hold. */
+    public boolean hasUnconfirmed(final NodeSet senders) {
+        boolean hasUnconfirmed = false;
+        for (int seq = oldRing.highSeq(); !hasUnconfirmed && seq - highDelivered > 0; seq--) {
+            hasUnconfirmed = isUnconfirmed(regular.get(seq)) && isKept(regular.get(seq), senders);
+        }
+        return hasUnconfirmed;
     }
 
     /**
      * Keeps the messages of a recovery that was aborted after all members had received them. Some members may have
-     * installed the ring and delivered them. Safe messages, and those that precede them, are therefore marked as owed,
-     * so that they are delivered here whatever the next transitional configuration is.
+     * installed the ring and delivered them. Those behind a gap are therefore marked as owed, so that they are delivered
+     * here whatever the next transitional configuration is.
      *
      * @param senders the transitional members of the aborted recovery
      */
     public void keepRecovered(final NodeSet senders) {
         unpackRecovered();
-        int aru = oldRing.aru();
-        while (aru != oldRing.highSeq() && regular.contains(aru + 1)) {
-            aru++;
-        }
-        oldRing.advanceAru(aru);
-        boolean owes = false;
-        for (int seq = oldRing.highSeq(); seq != aru; seq--) {
+        for (int seq = oldRing.highSeq(); seq != oldRing.aru(); seq--) {
             final Frame frame = regular.get(seq);
-            if (frame == null) {
-                continue;
+            if (frame != null && !McastMessage.isSkip(frame) && isKept(frame, senders)) {
+                McastMessage.setOwed(frame);
             }
-            if (senders.contains(McastMessage.systemFrom(frame))) {
-                owes |= McastMessage.isSafe(frame);
-                if (owes) {
-                    McastMessage.setOwed(frame);
-                }
+        }
+    }
+
+    /** Records that a quorum holds the messages of the last {@link #keepRecovered}. */
+    public void confirmKept() {
+        acknowledgements.confirm(oldRing.aru());
+        for (int seq = oldRing.highSeq(); seq != oldRing.aru(); seq--) {
+            final Frame frame = regular.get(seq);
+            if (frame != null && McastMessage.isOwed(frame)) {
+                McastMessage.clearUniform(frame);
             }
         }
     }
@@ -425,6 +443,7 @@ public final class ReceiveWindow {
         }
         highDelivered = delivered;
         lastReleased = delivered;
+        acknowledgements.reset(delivered);
         if (delivered != ring.firstSeq()) {
             regular.release(delivered);
         }

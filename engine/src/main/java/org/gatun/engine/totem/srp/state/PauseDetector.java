@@ -12,19 +12,13 @@ public final class PauseDetector {
     private long tickNs;
     /** Length of the pause detected by the last tick, or 0 if that tick was on time. */
     private long detectedPauseNs;
-    /** When the last pause of token + consensus or more ended, or else when this detector started. */
-    private long resumedNs;
 
     PauseDetector(final RingContext ring) {
         this.ring = ring;
     }
 
+    /** Starts the periodic tick. */
     public void start(final long nowNs) {
-        resumedNs = nowNs;
-        scheduleTick(nowNs);
-    }
-
-    private void scheduleTick(final long nowNs) {
         restart(nowNs);
         ring.timers.arm(RingTimers.PAUSE, ring.parameters().token() / TICKS, nowNs);
     }
@@ -38,17 +32,12 @@ public final class PauseDetector {
         if (detectedPauseNs > 0) {
             ring.trace.pauseEnded(detectedPauseNs / 1_000_000);
         }
-        scheduleTick(nowNs);
+        start(nowNs);
     }
 
     /** Returns the length of the pause that has just ended, or 0 if there was none above the threshold. */
     public long pauseNs(final long nowNs) {
         return ifAboveThreshold(Math.max(nowNs - tickNs, detectedPauseNs));
-    }
-
-    /** Returns whether a pause for which any running member would evict this node has ended after the given time. */
-    public boolean hasTimedOutSince(final long sinceNs) {
-        return resumedNs - sinceNs > 0;
     }
 
     private long ifAboveThreshold(final long ns) {
@@ -57,7 +46,6 @@ public final class PauseDetector {
 
     /** Restarts the measurement from now. A pause that a tick has already detected is kept. */
     public void restart(final long nowNs) {
-        resumedNs = nowNs - tickNs >= ring.detector.timeoutNs() ? nowNs : resumedNs;
         tickNs = nowNs;
     }
 

@@ -58,7 +58,7 @@ public interface RingEventListener {
     /** Reports that no working ring has replaced the lost one in time, so that this node forms a ring of its own. */
     default void fencingDeadlineExpired() {}
 
-    /** Reports that this node forms a ring of its own before a merge, because of its unacknowledged messages. */
+    /** Reports that this node forms a ring of its own before a merge, because of messages that no quorum may hold. */
     default void mergeDeferred() {}
 
     /**

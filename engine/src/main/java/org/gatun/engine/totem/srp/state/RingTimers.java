@@ -19,7 +19,8 @@ public final class RingTimers {
     public static final int ROTATION_CHECK = 14;
     public static final int FENCING = 15;
     public static final int TOKEN_DEFERRAL = 16;
-    static final int COUNT = 17;
+    public static final int ACKNOWLEDGEMENT = 17;
+    static final int COUNT = 18;
 
     private final long[] deadlines = new long[COUNT];
     private int armed;

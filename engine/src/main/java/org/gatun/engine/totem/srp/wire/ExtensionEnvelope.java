@@ -40,7 +40,7 @@ public final class ExtensionEnvelope {
     public static final int LINKS_REQUEST = 12;
     /** Envelope type whose body is the state of the sender's links, as text. */
     public static final int LINKS_REPLY = 13;
-    /** Envelope type by which a member acknowledges the messages that the receiver has sent without the token. */
+    /** Envelope type by which a member acknowledges the messages that it holds. */
     public static final int ACKNOWLEDGEMENT = 14;
 
     static final int HEADER_LENGTH = 8;

@@ -7,17 +7,20 @@ package org.gatun.engine.totem.srp.wire;
  *       0    13  header       struct  {@link TotemHeader}, nodeid = originator
  *      13     4  system_from  u32     originator again
  *      17     4  seq          u32     sequence number in the ring
- *      21     4  this_seqno   u32     counts all mcasts of the sender, and is ignored; in a skip, its cause
+ *      21     4  this_seqno   u32     counts all mcasts of the sender, and is ignored; in a skip, its aru
  *      25    12  ring_id      struct  u32 rep, u64 seq
- *      37     4  node_id      u32     0; in a skip, u16 stride and u16 count
- *      41     4  guarantee    u32     2 safe, 4 owed, 8 skip, 16 acknowledge; C nodes have 0 and 1 here and ignore it
- *      45     …  payload              a totempg packet, or a whole older mcast when encapsulated
+ *      37     4  node_id      u32     0; in a skip, u16 stride and u16 count; in a uniform message, u16 each: how far
+ *                                    its dependency and its sender's aru are below its seq
+ *      41     4  guarantee    u32     the flags below; C nodes have 0 and 1 here and ignore it
+ *      45     …  payload              a totempg packet, a whole older mcast when encapsulated, or in a
+ *                                    skip an optional u64 mask of the held numbers above the aru
  * </pre>
  * A <em>safe</em> message is delivered only once all members have received it, and is sent only in rings whose members
  * all support that. A message of an old ring is <em>owed</em> if other nodes may have delivered it. It must then be
  * delivered even if an earlier message is missing and its sender is not in the transitional configuration. A
- * <em>skip</em> has no payload, and gives up {@code count} reserved numbers: its own, and the next ones
- * at intervals of {@code stride}. Its <em>cause</em> is the highest number that its sender had received.
+ * <em>uniform</em> message is delivered only once a quorum holds it. Its <em>dependency</em> is the highest number that its
+ * sender had delivered or used for a message. A <em>skip</em> gives up {@code count} reserved numbers: its own, and the next
+ * ones at intervals of {@code stride}.
  *
  * <p>Source: corosync exec/totemsrp.c, struct mcast.
  */
@@ -38,7 +41,15 @@ public final class McastMessage {
 
     private static final int OWED = 4;
     private static final int SKIP = 8;
-    private static final int ACKNOWLEDGE = 16;
+    private static final int UNIFORM = 16;
+
+    /** The flag of a uniform message whose sender collects the acknowledgements. */
+    public static final int ACKNOWLEDGE_TO_SENDER = 32;
+    /** The flag of a uniform message whose acknowledgements are multicast. */
+    public static final int ACKNOWLEDGE_TO_ALL = 64;
+
+    /** The length of a skip with a mask. */
+    public static final int SKIP_LENGTH = LENGTH + Long.BYTES;
 
     /** The most numbers in one skip, which bounds the work of a receiver. */
     public static final int SKIP_MAX = 255;
@@ -61,8 +72,13 @@ public final class McastMessage {
         frame.putRingId(RING_ID, rep, ringSeq);
     }
 
+    /** Returns whether the guarantee field has any of the given flags. */
+    public static boolean hasFlag(final Frame frame, final int flags) {
+        return (frame.getInt(GUARANTEE) & flags) != 0;
+    }
+
     public static boolean isSafe(final Frame frame) {
-        return (frame.getInt(GUARANTEE) & SAFE) != 0;
+        return hasFlag(frame, SAFE);
     }
 
     /** Downgrades a message to agreed delivery, regardless of the requested guarantee. */
@@ -71,24 +87,55 @@ public final class McastMessage {
     }
 
     public static boolean isOwed(final Frame frame) {
-        return (frame.getInt(GUARANTEE) & OWED) != 0;
+        return hasFlag(frame, OWED);
     }
 
     public static void setOwed(final Frame frame) {
         frame.putInt(GUARANTEE, frame.getInt(GUARANTEE) | OWED);
     }
 
-    /** Returns whether the sender waits for the acknowledgements of its witnesses. */
-    public static boolean requestsAcknowledgement(final Frame frame) {
-        return (frame.getInt(GUARANTEE) & ACKNOWLEDGE) != 0;
+    public static boolean isUniform(final Frame frame) {
+        return hasFlag(frame, UNIFORM);
     }
 
-    public static void requestAcknowledgement(final Frame frame) {
-        frame.putInt(GUARANTEE, frame.getInt(GUARANTEE) | ACKNOWLEDGE);
+    /**
+     * Makes a message uniform. Its numbers must be within one receive window.
+     *
+     * @param request {@link #ACKNOWLEDGE_TO_SENDER}, {@link #ACKNOWLEDGE_TO_ALL} or 0
+     */
+    public static void setUniform(
+            final Frame frame, final int seq, final int dependency, final int aru, final int request) {
+        frame.putShort(NODE_ID, seq - dependency);
+        frame.putShort(NODE_ID + Short.BYTES, seq - aru);
+        frame.putInt(GUARANTEE, frame.getInt(GUARANTEE) | UNIFORM | request);
+    }
+
+    /** Marks a message that a quorum holds as one that need not wait for it. */
+    public static void clearUniform(final Frame frame) {
+        frame.putInt(GUARANTEE, frame.getInt(GUARANTEE) & ~UNIFORM);
+    }
+
+    /** Returns the number up to which a message depends on earlier ones. Unless it is uniform, that is all of them. */
+    public static int dependency(final Frame frame) {
+        return seq(frame) - (isUniform(frame) ? frame.getShort(NODE_ID) : 1);
+    }
+
+    /** Returns whether a frame carries the {@link #senderAru}. */
+    public static boolean acknowledges(final Frame frame) {
+        return hasFlag(frame, UNIFORM | SKIP);
+    }
+
+    public static int senderAru(final Frame frame) {
+        return isSkip(frame) ? frame.getInt(THIS_SEQNO) : seq(frame) - frame.getShort(NODE_ID + Short.BYTES);
+    }
+
+    /** Returns the mask of the numbers above {@link #senderAru} that the sender held. Only a skip can have one. */
+    public static long senderHeld(final Frame frame) {
+        return isSkip(frame) && frame.length() >= SKIP_LENGTH ? frame.getLong(LENGTH) : 0;
     }
 
     public static boolean isSkip(final Frame frame) {
-        return (frame.getInt(GUARANTEE) & SKIP) != 0;
+        return hasFlag(frame, SKIP);
     }
 
     /** Turns a message into a skip of {@code count} numbers, from {@code seq} on. */
@@ -97,10 +144,6 @@ public final class McastMessage {
         frame.putShort(NODE_ID, stride);
         frame.putShort(NODE_ID + Short.BYTES, count);
         frame.putInt(GUARANTEE, SKIP);
-    }
-
-    public static int skipCause(final Frame frame) {
-        return frame.getInt(THIS_SEQNO);
     }
 
     public static int skipStride(final Frame frame) {

@@ -24,8 +24,9 @@ import java.lang.foreign.MemorySegment;
  *       0     2  parked        u16     1 if {@link #parked}, otherwise 0
  *       2     2  rotations     u16     see {@link #rotations}
  *       4     4  delays        u32     see {@link #delays}
- *       8     4  rotation_us   u32     see {@link #rotationUs}; omitted with the next field if both are empty
- *      12     n  reservations  struct  {@link ReservationTable}
+ *       8     4  confirmed     u32     see {@link #confirmed}; omitted with the next fields if all are empty
+ *      12     4  rotation_us   u32     see {@link #rotationUs}
+ *      16     n  reservations  struct  {@link ReservationTable}
  * </pre>
  */
 public final class OrfToken {
@@ -36,7 +37,8 @@ public final class OrfToken {
     private static final int PARKED = ExtensionEnvelope.HEADER_LENGTH;
     private static final int ROTATIONS = PARKED + Short.BYTES;
     private static final int DELAYS = ROTATIONS + Short.BYTES;
-    private static final int ROTATION_US = DELAYS + Integer.BYTES;
+    private static final int CONFIRMED = DELAYS + Integer.BYTES;
+    private static final int ROTATION_US = CONFIRMED + Integer.BYTES;
     private static final int RESERVATIONS = ROTATION_US + Integer.BYTES;
     public static final int LENGTH_MAX =
             LENGTH + ENTRIES_MAX * ENTRY_LENGTH + RESERVATIONS + ReservationTable.LENGTH_MAX;
@@ -73,6 +75,8 @@ public final class OrfToken {
     public int rotations;
     /** In a parked token, the time of its last rotation in microseconds, or 0 if that is unknown. */
     public int rotationUs;
+    /** The number up to which a quorum is known to hold all messages, or 0 if that is unknown. */
+    public int confirmed;
 
     public final ReservationTable reservations = new ReservationTable();
 
@@ -114,12 +118,13 @@ public final class OrfToken {
         entries = count;
         final int end = LENGTH + count * ENTRY_LENGTH;
         final boolean extended =
-                frame.length() - end >= ROTATION_US && ExtensionEnvelope.typeAt(frame, end) == ExtensionEnvelope.TOKEN;
+                frame.length() - end >= CONFIRMED && ExtensionEnvelope.typeAt(frame, end) == ExtensionEnvelope.TOKEN;
 
         delays = extended ? frame.getInt(end + DELAYS) : 0;
         final boolean reserves = extended && frame.length() - end >= RESERVATIONS;
         parked = extended && frame.getShort(end + PARKED) != 0;
         rotations = extended ? frame.getShort(end + ROTATIONS) : 0;
+        confirmed = reserves ? frame.getInt(end + CONFIRMED) : 0;
         rotationUs = reserves ? frame.getInt(end + ROTATION_US) : 0;
         reservations.decode(frame, reserves ? end + RESERVATIONS : frame.length());
         for (int i = 0; i < count; i++) {
@@ -156,9 +161,10 @@ public final class OrfToken {
         encoded.putShort(end + PARKED, parked ? 1 : 0);
         encoded.putShort(end + ROTATIONS, rotations);
         encoded.putInt(end + DELAYS, delays);
-        if (rotationUs == 0 && reservations.size() == 0) {
-            return end + ROTATION_US;
+        if (confirmed == 0 && rotationUs == 0 && reservations.size() == 0) {
+            return end + CONFIRMED;
         }
+        encoded.putInt(end + CONFIRMED, confirmed);
         encoded.putInt(end + ROTATION_US, rotationUs);
         return reservations.encode(encoded, end + RESERVATIONS);
     }
