@@ -28,6 +28,7 @@ import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.state.TokenState;
+import org.gatun.engine.totem.srp.token.TokenHandler;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.JoinMessage;

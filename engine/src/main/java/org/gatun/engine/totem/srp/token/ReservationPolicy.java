@@ -1,4 +1,4 @@
-package org.gatun.engine.totem.srp;
+package org.gatun.engine.totem.srp.token;
 
 import java.util.Arrays;
 import org.gatun.engine.totem.srp.wire.ReservationTable;

@@ -1,4 +1,4 @@
-package org.gatun.engine.totem.srp;
+package org.gatun.engine.totem.srp.token;
 
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;

@@ -1,4 +1,4 @@
-package org.gatun.engine.totem.srp;
+package org.gatun.engine.totem.srp.token;
 
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
@@ -26,7 +26,7 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
  * Handles the ORF token, which travels in ring order: visits, hold, parking and retransmission. {@link TokenState} and
  * {@link ReservationHandler} have the state machines. Confined to the ring thread; does not allocate.
  */
-final class TokenHandler implements OrfTokenSource {
+public final class TokenHandler implements OrfTokenSource {
     /** What local senders and services need from the ring. */
     private enum Demand {
         NONE,
@@ -93,7 +93,7 @@ final class TokenHandler implements OrfTokenSource {
 
     private Demand demand = Demand.NONE;
 
-    TokenHandler(
+    public TokenHandler(
             final RingContext ring,
             final ReceiveWindow receiveWindow,
             final McastSender sender,
@@ -112,7 +112,7 @@ final class TokenHandler implements OrfTokenSource {
                 ring.options.arena().allocate(MergeDetectMessage.LENGTH + ExtensionEnvelope.CAPABILITIES_LENGTH, 8));
     }
 
-    void requestCallback() {
+    public void requestCallback() {
         demand = demand.hasCallback() ? demand : Demand.NEW_CALLBACK;
     }
 
@@ -125,7 +125,7 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     /** Returns false if a member has lacked the same message for more than {@code seqno_unchanged_const} rotations. */
-    boolean isAruAdvancing() {
+    public boolean isAruAdvancing() {
         return aruCount <= ring.parameters().seqnoUnchangedConst();
     }
 
@@ -153,7 +153,7 @@ final class TokenHandler implements OrfTokenSource {
         timeRotation(nowNs);
     }
 
-    void onToken(final Frame frame, final long nowNs) {
+    public void onToken(final Frame frame, final long nowNs) {
         // A token that has waited during a longer pause than its timeout may belong to a ring that has ended.
         if (!isInRing() || ring.tokenTimers.hasExpired(nowNs)) {
             return;
@@ -379,7 +379,7 @@ final class TokenHandler implements OrfTokenSource {
         endVisit(delayNs >= 0 ? TokenState.PACING : TokenState.PASSED, nowNs);
     }
 
-    void onPacingTimer(final long nowNs) {
+    public void onPacingTimer(final long nowNs) {
         if (lastToken.state() == TokenState.PACING) {
             sender.beginBurst();
             continueVisit(false, nowNs);
@@ -504,7 +504,7 @@ final class TokenHandler implements OrfTokenSource {
      * <p>A C representative counts a duplicate as an idle rotation, and would hold the token before the other members
      * expect that. It gets one only after a request, because the message that follows restarts every count.
      */
-    void onTokenLate() {
+    public void onTokenLate() {
         if (!lastToken.state().isPassed()) {
             return;
         }
@@ -533,12 +533,12 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     /** Returns whether {@link #doWork} is due. */
-    boolean hasWork() {
+    public boolean hasWork() {
         return demand.isNew() || acknowledgements.mayBeDue();
     }
 
     /** Acts on {@link #requestSend}, after the caller has queued its messages, and sends acknowledgements. */
-    void doWork(final long nowNs) {
+    public void doWork(final long nowNs) {
         if (demand.isNew()) {
             send(nowNs);
         }
@@ -638,7 +638,7 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     /** Called before something is queued for the next token visit. */
-    void requestSend() {
+    public void requestSend() {
         if (demand == Demand.NONE) {
             demand = Demand.NEW;
         }
@@ -671,7 +671,7 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     /** Handles a new frame of this ring, after it has been stored. */
-    void onMessage(final Frame frame, final long nowNs) {
+    public void onMessage(final Frame frame, final long nowNs) {
         if (McastMessage.acknowledges(frame)) {
             acknowledgements.onMessage();
         }
@@ -680,20 +680,20 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    void onAcknowledgement(final Frame frame, final long nowNs) {
+    public void onAcknowledgement(final Frame frame, final long nowNs) {
         if (reservations.isActive() && acknowledgements.onAcknowledgement(frame)) {
             skipAndDeliver(nowNs);
         }
     }
 
     /** Called when no token has followed a visit at which delivery waited. The acknowledgements may have been lost. */
-    void onAcknowledgementTimer() {
+    public void onAcknowledgementTimer() {
         if (receiveWindow.awaitsQuorum() && reservations.isParked() && !ring.isRep()) {
             sendHoldCancel();
         }
     }
 
-    void onReservationRequest(final Frame frame, final long nowNs) {
+    public void onReservationRequest(final Frame frame, final long nowNs) {
         if (!reservations.isRequest(frame)) {
             return;
         }
@@ -706,7 +706,7 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    void onReservationGrant(final Frame frame, final long nowNs) {
+    public void onReservationGrant(final Frame frame, final long nowNs) {
         if (!reservations.onGrant(frame)) {
             return;
         }
@@ -718,7 +718,7 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     /** Called when no token has followed a message or a request, which the representative may therefore have missed. */
-    void onConfirmationTimer() {
+    public void onConfirmationTimer() {
         if (reservations.isParked()) {
             reservations.onConfirmationTimer();
             if (!ring.isRep()) {
@@ -728,7 +728,7 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     /** Restarts the idle count, and passes the token to the successor if it waits here. */
-    void onHoldCancel(final Frame frame, final long nowNs) {
+    public void onHoldCancel(final Frame frame, final long nowNs) {
         if (frame.length() < HoldCancelMessage.LENGTH) {
             ring.counters.rxMsgDropped++;
             return;
@@ -762,7 +762,7 @@ final class TokenHandler implements OrfTokenSource {
         return lastToken.state() == TokenState.HELD_IDLE && reservations.isParked();
     }
 
-    void onMergeDetect(final Frame frame, final long nowNs) {
+    public void onMergeDetect(final Frame frame, final long nowNs) {
         final int systemFrom =
                 frame.length() < MergeDetectMessage.LENGTH ? 0 : frame.getInt(MergeDetectMessage.SYSTEM_FROM);
         if (systemFrom == 0) {
@@ -781,7 +781,7 @@ final class TokenHandler implements OrfTokenSource {
      * Checks whether a member's stale frame is a replay, or the member has restarted with a low ring sequence number.
      * Only in the first case can the token still make a rotation.
      */
-    void startRotationCheck(final long nowNs) {
+    public void startRotationCheck(final long nowNs) {
         if (!ring.timers.isArmed(RingTimers.ROTATION_CHECK)) {
             ring.timers.arm(RingTimers.ROTATION_CHECK, ring.parameters().join(), nowNs);
             visitsSinceCheck = 0;
@@ -789,7 +789,7 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    void onRotationCheckTimer(final long nowNs) {
+    public void onRotationCheckTimer(final long nowNs) {
         if (!isRotationChecked() && ring.state() == RingState.OPERATIONAL) {
             membership.enterGather(GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL, nowNs);
         }
@@ -800,7 +800,7 @@ final class TokenHandler implements OrfTokenSource {
         return visitsSinceCheck > 1;
     }
 
-    void onMergeTimer(final long nowNs) {
+    public void onMergeTimer(final long nowNs) {
         if (ring.state() == RingState.OPERATIONAL
                 && ring.isRep()
                 && !ring.transport.isBackPressured()
@@ -816,7 +816,7 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    void onRetransmitTimer(final long nowNs) {
+    public void onRetransmitTimer(final long nowNs) {
         if (ring.state() != RingState.GATHER && ring.tokenTimers.becomesOverdue(nowNs)) {
             ring.network.onTokenOverdue();
         }
@@ -834,7 +834,7 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    void onHoldTimer(final long nowNs) {
+    public void onHoldTimer(final long nowNs) {
         if (holdsParkedToken()) {
             continueVisit(isConfirmed(), nowNs);
         } else if (isInRing() && lastToken.state().isHeld()) {
@@ -845,7 +845,7 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    void onDeferralTimer(final long nowNs) {
+    public void onDeferralTimer(final long nowNs) {
         if (lastToken.state() == TokenState.DEFERRED && ring.state() == RingState.OPERATIONAL) {
             lastToken.send();
             if (mayRetransmitEarly()) {
