@@ -60,18 +60,17 @@ final class CpgServiceTest {
     }
 
     @Test
-    void shouldHoldOnlyTheEventsThatFollowAnOwnMessageUntilTheNextSynchronisation() {
+    void shouldHoldAMessageOfAnyNodeAndTheFollowingEventsUntilTheNextSynchronisation() {
         formRing();
         final CpgClient sender = joined(two, 200, "g");
         final CpgClient other = joined(two, 201, "g");
         final CpgClient closed = joined(two, 202, "g");
         final CpgClient remote = joined(one, 100, "g");
-        List.of(sender, other, closed).forEach(CpgClient::events);
+        List.of(sender, other, closed, remote).forEach(CpgClient::events);
         secondService.holdEvents();
         remote.multicast("early");
         ring.run();
-        List.of(sender, other, closed, remote)
-                .forEach(client -> assertEquals(1, client.events().size()));
+        assertEquals(List.of(), other.events());
         sender.multicast("a");
         sender.multicast("a");
         sender.multicast("b");
@@ -81,7 +80,7 @@ final class CpgServiceTest {
         assertEquals(List.of(), sender.events());
         secondService.releaseEvents();
         final List<String> expected = remote.events();
-        assertEquals(4, expected.size());
+        assertEquals(5, expected.size());
         assertEquals(expected, sender.events());
         assertEquals(expected, other.events());
         assertEquals(List.of(), closed.events());
