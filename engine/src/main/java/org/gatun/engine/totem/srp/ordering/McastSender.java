@@ -606,10 +606,10 @@ public final class McastSender {
 
     /**
      * Returns the nanoseconds after which this visit should continue with {@link #beginBurst}, or a negative value if it
-     * should end. The visits of all members together take less than one token hold.
+     * should end. Only a sole sender continues. The visits of all members together take less than one token hold.
      */
     public long pacingDelayNs(final OrfToken token, final long nowNs) {
-        return ring.transport.isBackPressured() || allowed(token) <= trc
+        return idleVisits < IDLE_VISITS || ring.transport.isBackPressured() || allowed(token) <= trc
                 ? CongestionController.END_OF_VISIT
                 : congestion.pacingDelayNs(
                         ring.parameters().hold() * 1_000_000L / ring.members().size(), nowNs);
@@ -618,11 +618,6 @@ public final class McastSender {
     /** Lets {@link #sendMessages} send another burst in this visit. */
     public void beginBurst() {
         congestion.beginBurst();
-    }
-
-    /** Returns whether no other node has sent anything for several rotations. */
-    public boolean areOthersIdle() {
-        return idleVisits >= IDLE_VISITS;
     }
 
     /** Returns the number of messages sent during the last visit, including retransmissions. */

@@ -24,7 +24,8 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 
 /**
  * Handles the ORF token, which travels in ring order: visits, hold, parking and retransmission. {@link TokenState} and
- * {@link ReservationHandler} have the state machines. Confined to the ring thread; does not allocate.
+ * {@link ReservationHandler} have the state machines, and {@link VisitEnd} decides how a visit ends.
+ * Confined to the ring thread; does not allocate.
  */
 public final class TokenHandler implements OrfTokenSource {
     /** What local senders and services need from the ring. */
@@ -226,33 +227,9 @@ public final class TokenHandler implements OrfTokenSource {
      * @param isHolder whether the ring is idle and this node should hold the token
      */
     private void accept(final boolean isHolder, final long nowNs) {
-        final boolean wasRequested = lastToken.state() == TokenState.REQUESTED;
-        boolean holdExpected = isRingIdle();
-        lastToken.enter(TokenState.VISITING);
-        visitsSinceCheck++;
-        ring.counters.tokenReceived(nowNs, token.backlog);
-        ring.listener.onTokenReceived();
         final int aruBefore = lastAru;
-        lastAru = token.aru;
-        lastAruAddr = token.aruAddr;
-        final boolean wasParked = reservations.isParked();
-        // Without a busy member, the token has been parked or soon will be.
-        final boolean mayHaveBeenHeld = holdExpected || wasParked || reservations.isActive() && token.rotations == 0;
-        sender.beginVisit(token, mayHaveBeenHeld, nowNs);
-        ring.lossRecovery.onToken(token.delays, nowNs);
-        final boolean mayPark = reservations.beginVisit(token, isBusy(), nowNs) && !wasRequested;
-        int allowed = sender.allowed(token);
-        if (token.entries > 0) {
-            ring.trace.retransmitList(token.entrySeq, token.entries);
-        }
-        final int retransmitted = sender.serveRetransmitList(
-                token, leavesRequestsToPredecessor() ? 0 : allowed, aruCount >= STALLED_VISITS);
-        allowed -= retransmitted;
-        receiveWindow.extendRetransmitList(token);
-        if (ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0)) {
-            holdExpected = false;
-        }
-        sender.sendMessages(token, allowed, retransmitted, nowNs);
+        final boolean mayPark = beginVisit(nowNs);
+        final int retransmitted = multicast(nowNs);
         updateAru();
         if (hasFailedToReceive(aruBefore, nowNs)) {
             ring.transport.flush();
@@ -261,29 +238,14 @@ public final class TokenHandler implements OrfTokenSource {
             return;
         }
         myTokenSeq = token.tokenSeq++;
-        final boolean installs = ring.state() == RingState.RECOVERY && endsRecovery(isHolder && holdExpected, nowNs);
-        // A member that lacks a message may get it within the next few visits. If it does not, the token may slow down.
-        final boolean isProgress = isAruAdvancing();
-        if (sender.hasSentNew() || ring.isRep() && isProgress && isRepairing(retransmitted)) {
-            // Do not hold the token: more messages may be queued here or elsewhere, or a member is catching up.
-            holdExpected = false;
-        }
+        final boolean isIdle = isRingIdle()
+                && !(ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0));
+        final boolean installs = ring.state() == RingState.RECOVERY && endsRecovery(isHolder && isIdle, nowNs);
+        // More messages may be queued here or elsewhere, or a member is catching up.
+        final boolean holdExpected = isIdle && !sender.hasSentNew() && !(ring.isRep() && isRepairing(retransmitted));
         ring.tokenTimers.arm(nowNs);
-        final boolean parks = mayPark && token.aru == token.seq && token.entries == 0;
-        final boolean idleHold = isHolder && holdExpected;
-        final int holdMs = parks || idleHold ? holdMs(nowNs) : paceMs(nowNs);
-        final boolean hold = parks || idleHold || holdMs > 0;
         final boolean hasCallback = demand.hasCallback();
-        if (parks) {
-            reservations.park(token);
-        }
-        if (hold) {
-            final boolean idle = parks || idleHold && !installs && token.entries == 0 && token.fcc == 0;
-            ring.timers.arm(RingTimers.HOLD_RETRANSMIT, holdMs, nowNs);
-            endVisit(idle ? TokenState.HELD_IDLE : TokenState.HELD, nowNs);
-        } else {
-            endBurst(nowNs);
-        }
+        final VisitEnd end = endVisit(mayPark, isHolder && holdExpected, installs, delayMs(nowNs), nowNs);
         if (installs) {
             // Install only after the token has been passed on, so that delivery to the application does not delay it.
             membership.install(nowNs);
@@ -293,10 +255,46 @@ public final class TokenHandler implements OrfTokenSource {
         lastToken.expectHold(reservations.isParked() ? !ring.isRep() : holdExpected);
         timeRotation(nowNs);
         deliverAndReport(hasCallback, nowNs);
-        heartbeat(!hold, nowNs);
+        heartbeat(!end.state.isHeld(), nowNs);
+        requestNextVisit(retransmitted, nowNs);
+    }
+
+    /** Returns whether this node is the representative, and no member needs the token. */
+    private boolean beginVisit(final long nowNs) {
+        final boolean wasRequested = lastToken.state() == TokenState.REQUESTED;
+        lastToken.enter(TokenState.VISITING);
+        visitsSinceCheck++;
+        ring.counters.tokenReceived(nowNs, token.backlog);
+        ring.listener.onTokenReceived();
+        lastAru = token.aru;
+        lastAruAddr = token.aruAddr;
+        // Without a busy member, the token has been parked or soon will be.
+        sender.beginVisit(
+                token,
+                isRingIdle() || reservations.isParked() || reservations.isActive() && token.rotations == 0,
+                nowNs);
+        ring.lossRecovery.onToken(token.delays, nowNs);
+        return reservations.beginVisit(token, isBusy(), nowNs) && !wasRequested;
+    }
+
+    /** Serves and extends the retransmit list, sends new messages, and returns the number of retransmissions. */
+    private int multicast(final long nowNs) {
+        final int allowed = sender.allowed(token);
+        if (token.entries > 0) {
+            ring.trace.retransmitList(token.entrySeq, token.entries);
+        }
+        final int retransmitted = sender.serveRetransmitList(
+                token, leavesRequestsToPredecessor() ? 0 : allowed, aruCount >= STALLED_VISITS);
+        receiveWindow.extendRetransmitList(token);
+        sender.sendMessages(token, allowed - retransmitted, retransmitted, nowNs);
+        return retransmitted;
+    }
+
+    /** Shortens the next token hold if the ring still has work that no new message shows. */
+    private void requestNextVisit(final int retransmitted, final long nowNs) {
         if (reservations.isParked()) {
             scheduleProbe(nowNs);
-        } else if (isProgress && isRepairing(retransmitted) && !sender.hasSentNew()) {
+        } else if (isRepairing(retransmitted) && !sender.hasSentNew()) {
             // The representative may not know that another member is waiting.
             cancelHold(nowNs);
         } else if (ring.state() == RingState.RECOVERY && token.retransFlg == 0 && token.aru == token.seq) {
@@ -368,17 +366,6 @@ public final class TokenHandler implements OrfTokenSource {
                 && token.aruAddr != ring.successor();
     }
 
-    /** Forwards the token, unless a sole sender keeps it for the next burst of this visit. */
-    private void endBurst(final long nowNs) {
-        final boolean mayPace =
-                ring.state() == RingState.OPERATIONAL && !token.parked && sender.areOthersIdle() && token.entries == 0;
-        final long delayNs = mayPace ? sender.pacingDelayNs(token, nowNs) : -1;
-        if (delayNs >= 0) {
-            ring.timers.armNs(RingTimers.PACING, delayNs, nowNs);
-        }
-        endVisit(delayNs >= 0 ? TokenState.PACING : TokenState.PASSED, nowNs);
-    }
-
     public void onPacingTimer(final long nowNs) {
         if (lastToken.state() == TokenState.PACING) {
             sender.beginBurst();
@@ -386,9 +373,14 @@ public final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    /** Returns whether this visit has retransmitted something, or safe delivery is waiting for a retransmission. */
+    /**
+     * Returns whether this visit has retransmitted something, or safe delivery is waiting for a retransmission. A member
+     * that lacks a message may get it within the next few visits. If it does not, the token may slow down.
+     */
     private boolean isRepairing(final int retransmitted) {
-        return retransmitted > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT) || receiveWindow.isDeliveryBlocked();
+        return isAruAdvancing()
+                && (retransmitted > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
+                        || receiveWindow.isDeliveryBlocked());
     }
 
     /**
@@ -409,7 +401,7 @@ public final class TokenHandler implements OrfTokenSource {
      * full speed, and the second half is spread over the token timeout. The schedule is absolute, so the delays of
      * several Gatun members do not add up.
      */
-    private int paceMs(final long nowNs) {
+    private int delayMs(final long nowNs) {
         final TotemParameters p = ring.parameters();
         final int unpaced = p.failRecvConst() / 2;
         if (aruCount <= unpaced
@@ -451,9 +443,20 @@ public final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    /** Stores the token, and then forwards or keeps it, according to {@code next}. */
-    private void endVisit(final TokenState next, final long nowNs) {
-        reservations.endVisit(token, next == TokenState.PASSED, nowNs);
+    /** Stores the token, and then forwards or keeps it. See {@link VisitEnd#of} for the parameters. */
+    private VisitEnd endVisit(
+            final boolean mayPark, final boolean mayHold, final boolean installs, final int delayMs, final long nowNs) {
+        final long burstNs = ring.state() == RingState.OPERATIONAL ? sender.pacingDelayNs(token, nowNs) : -1;
+        final VisitEnd end = VisitEnd.of(token, mayPark, mayHold, installs, delayMs, burstNs);
+        if (end == VisitEnd.PARK) {
+            reservations.park(token);
+        }
+        if (end.state.isHeld()) {
+            ring.timers.arm(RingTimers.HOLD_RETRANSMIT, end == VisitEnd.DELAY ? delayMs : holdMs(nowNs), nowNs);
+        } else if (end == VisitEnd.PACE) {
+            ring.timers.armNs(RingTimers.PACING, burstNs, nowNs);
+        }
+        reservations.endVisit(token, end == VisitEnd.PASS, nowNs);
         // Nothing has been delivered since the visit began, so the services have not packed a message that this would
         // miss.
         demand = reservations.isParked() && sender.hasBacklog() ? Demand.NEW : Demand.NONE;
@@ -465,12 +468,13 @@ public final class TokenHandler implements OrfTokenSource {
             receiveWindow.deliver();
             ring.listener.onEarlyDelivery();
         }
-        if (next == TokenState.PASSED) {
+        if (end == VisitEnd.PASS) {
             lastToken.send();
         } else {
             ring.transport.flush();
-            lastToken.enter(next);
+            lastToken.enter(end.state);
         }
+        return end;
     }
 
     /**
@@ -490,11 +494,11 @@ public final class TokenHandler implements OrfTokenSource {
         return aruCount > 0 && !ring.hasCTiming();
     }
 
-    /** With a C member, early retransmissions must not disturb a recovery, or the delays of {@link #paceMs}. */
+    /** With a C member, early retransmissions must not disturb a recovery, or the delays of {@link #delayMs}. */
     private boolean mayRetransmitEarly() {
-        final boolean mayBePaced = aruCount >= ring.parameters().failRecvConst() / 2;
+        final boolean mayBeDelayed = aruCount >= ring.parameters().failRecvConst() / 2;
         return ring.successor() != ring.myId
-                && (!ring.hasCTiming() || ring.state() == RingState.OPERATIONAL && !mayBePaced);
+                && (!ring.hasCTiming() || ring.state() == RingState.OPERATIONAL && !mayBeDelayed);
     }
 
     /**
@@ -602,7 +606,7 @@ public final class TokenHandler implements OrfTokenSource {
         }
         updateAru();
         final boolean hasCallback = demand.hasCallback();
-        endBurst(nowNs);
+        endVisit(false, false, false, 0, nowNs);
         lastToken.expectHold(token.parked && isIdle);
         timeRotation(nowNs);
         deliverAndReport(hasCallback, nowNs);
