@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.TestPrerequisite;
@@ -36,16 +38,26 @@ final class SpinModelTest {
         "reservation, -DN=2 -DMAX=4 -DPROGRESS",
         "reservation, -DN=3 -DMAX=3 -DPROGRESS",
         "reservation, -DN=4 -DMAX=2 -DPROGRESS",
-        "acknowledgement, -DN=3",
-        "acknowledgement, -DN=4",
-        "acknowledgement, -DN=5",
+        "uniform,     -DN=3 -DMAX=3",
+        "uniform,     -DN=4 -DMAX=2",
+        "uniform,     -DN=5 -DMAX=2",
         "exclusion,   -DN=3",
         "exclusion,   -DN=4",
         "deadline,    -DN=3",
         "deadline,    -DN=4"
     })
     void shouldFindNoError(final String model, final String switches) {
-        final String report = verify(model, switches);
+        assertVerified(verify(model, switches, "-O0"));
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({"uniform, -DN=3 -DMAX=4", "uniform, -DN=4 -DMAX=3"})
+    void shouldFindNoErrorInLargerModel(final String model, final String switches) {
+        assertVerified(verify(model, switches, "-O1"));
+    }
+
+    private static void assertVerified(final String report) {
         assertTrue(report.contains("errors: 0"), report);
         assertFalse(report.contains("Search not completed") || report.contains("depth too small"), report);
     }
@@ -62,10 +74,22 @@ final class SpinModelTest {
         "reservation, -DSAFE -DBUG_SAFE_ON_ARRIVAL,               safeEverywhere",
         "reservation, -DSAFE -DBUG_ARU_RULE_TWICE,                safeEverywhere",
         "reservation, -DRECOVERY -DBUG_DELIVER_AFTER_GAP,         fifo",
-        "acknowledgement, -DN=5 -DBUG_TOO_FEW_WITNESSES,          isDiscarded",
-        "acknowledgement, -DBUG_EVENTS_NOT_HELD,                  isDiscarded",
-        "acknowledgement, -DBUG_MERGE_AT_ONCE,                    isDiscarded",
-        "acknowledgement, -DN=5 -DBUG_MERGE_WITH_MINORITY,        isDiscarded",
+        "uniform,     -DBUG_TOO_FEW_HOLDERS,                    uniform",
+        "uniform,     -DN=5 -DMAX=1 -DBUG_ONLY_SENDER_WAITS,    uniform",
+        "uniform,     -DBUG_ACK_WITHOUT_DEPENDENCY,             uniform",
+        "uniform,     -DBUG_NO_PREVIOUS,                        fifo",
+        "uniform,     -DBUG_NO_DELIVERED,                       causal",
+        "uniform,     -DBUG_DROP_AFTER_GAP,                     uniform",
+        "uniform,     -DBUG_DELIVER_AFTER_GAP,                  fifo",
+        "uniform,     -DBUG_NOT_KEPT,                           uniform",
+        "uniform,     -DBUG_NOT_OWED,                           uniform",
+        "uniform,     -DBUG_OWED_NOT_MERGED,                    same",
+        "uniform,     -DBUG_EVENTS_NOT_HELD,                    uniform",
+        "uniform,     -DBUG_MERGE_AT_ONCE,                      uniform",
+        "uniform,     -DBUG_PROOF_WITHOUT_INSTALL,              uniform",
+        "uniform,     -DN=5 -DMAX=1 -DBUG_STALE_PROOF,          uniform",
+        "uniform,     -DN=2 -DHALF_IS_QUORATE,                  uniform",
+        "uniform,     -DN=4 -DMAX=2 -DHALF_IS_QUORATE,          uniform",
         "exclusion,   -DBUG_TRUST_ICMP -DOVERLAP_ONLY,            overlap<=skew",
         "exclusion,   -DBUG_CONSENSUS_FROM_GATHER -DOVERLAP_ONLY, overlap<=skew",
         "deadline,    -DN=4 -DBUG_RESTART_ON_ABORT,               !(quorate)",
@@ -75,25 +99,19 @@ final class SpinModelTest {
         "deadline,    -DBUG_NOTICE_KEPT,                          !(acted)"
     })
     void shouldFindCounterexampleForKnownBug(final String model, final String switches, final String assertion) {
-        final String report = verify(model, switches);
+        final String report = verify(model, switches, "-O0");
         assertTrue(
                 report.lines().anyMatch(line -> line.contains("assertion violated") && line.contains(assertion)),
                 report);
     }
 
     /** Generates, compiles and runs the verifier, and returns its report. */
-    private String verify(final String model, final String switches) {
-        return CommandRunner.run(
-                        "sh",
-                        "-c",
-                        "cd \"$1\" && cp \"$2\" model.pml && spin $3 -a model.pml && gcc -w -DSAFETY -o pan pan.c && ./pan -w20",
-                        "sh",
-                        directory.toString(),
-                        CheckoutPaths.root()
-                                .resolve("src/test/spin/" + model + ".pml")
-                                .toString(),
-                        switches)
-                .orThrow()
-                .output();
+    private String verify(final String model, final String switches, final String optimisation) {
+        final Path source = CheckoutPaths.root().resolve("src/test/spin/" + model + ".pml");
+        final String script =
+                "cd \"$1\" && cp \"$2\" model.pml && spin $3 -a model.pml && gcc -w $4 -DSAFETY -o pan pan.c && ./pan -w20";
+        final List<String> command =
+                List.of("sh", "-c", script, "sh", directory.toString(), source.toString(), switches, optimisation);
+        return CommandRunner.run(command, "", Duration.ofMinutes(4)).orThrow().output();
     }
 }
