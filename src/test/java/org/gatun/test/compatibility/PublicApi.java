@@ -36,7 +36,7 @@ import org.gatun.test.hosts.CheckoutPaths;
  */
 public final class PublicApi {
     /** Has a file PACKAGE.txt for each public package. */
-    static final Path BASELINE = CheckoutPaths.root().resolve("api");
+    static final Path BASELINE = CheckoutPaths.root().resolve("src/test/api");
 
     private static final Set<Modifier> IMPLEMENTATION =
             Set.of(Modifier.SYNCHRONIZED, Modifier.NATIVE, Modifier.TRANSIENT, Modifier.VOLATILE);

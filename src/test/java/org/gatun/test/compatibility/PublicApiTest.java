@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Fails on any difference between the public packages and their baseline in {@code api/}. */
+/** Fails on any difference between the public packages and their baseline in {@code src/test/api/}. */
 class PublicApiTest {
     private static final Pattern UNQUALIFIED_EXPORT = Pattern.compile("exports ([\\w.]+);");
     private static final String SAMPLE = """
@@ -51,7 +51,7 @@ class PublicApiTest {
         }
         assertTrue(changes.isEmpty(), () -> """
             The public API has changed. A line with "-" breaks callers, and a new abstract method breaks implementations.
-            If this is intended, run bin/update-api and commit api/.
+            If this is intended, run bin/update-api and commit src/test/api/.
             """ + String.join("\n", changes));
     }
 
