@@ -20,6 +20,7 @@ public final class CPrograms {
     private static Path hostile;
     private static Path ipcAbuse;
     private static Path netSwitch;
+    private static Path quorumWriter;
     private static Path voteDevice;
 
     private CPrograms() {}
@@ -98,6 +99,14 @@ public final class CPrograms {
             netSwitch = build("netswitch");
         }
         return netSwitch;
+    }
+
+    static synchronized Path quorumWriter() {
+        if (quorumWriter == null) {
+            TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG, TestPrerequisite.LIBQUORUM);
+            quorumWriter = build("quorumwriter", "-lcpg", "-lquorum");
+        }
+        return quorumWriter;
     }
 
     /** Returns the quorum device built from {@code votedevice.c}. */

@@ -74,6 +74,15 @@ public abstract class ClientProgram implements AutoCloseable {
         return reports().stream().filter(line -> line.startsWith(prefix)).toList();
     }
 
+    /** Removes and returns all reports so far. */
+    public final List<String> takeReports() {
+        synchronized (reports) {
+            final List<String> taken = List.copyOf(reports);
+            reports.clear();
+            return taken;
+        }
+    }
+
     /** Sends a command to the process. */
     public final void command(final String line) {
         try {

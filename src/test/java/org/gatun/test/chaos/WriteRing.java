@@ -1,0 +1,111 @@
+package org.gatun.test.chaos;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.gatun.test.engines.Cluster;
+import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineKind;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.engines.QuorumWriterProcess;
+import org.gatun.test.hosts.SwitchPort;
+
+/** A real ring with a writer on each node, on which trials run one after another. Not thread-safe. */
+final class WriteRing implements FaultRunner.Ring, AutoCloseable {
+    private static final int WRITES_PER_SECOND = 20;
+
+    /** The one-way delay. It widens the races, and keeps a rotating token from using a whole CPU. */
+    private static final long DELAY_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private static final long POLL_MS = 100;
+
+    private final Cluster cluster;
+    private final FaultRunner runner;
+    private final List<QuorumWriterProcess> writers = new ArrayList<>();
+    private final WriteHistory unsettled;
+
+    /** Creates the hosts. {@link #start} starts the engines. */
+    WriteRing(final EngineKind engine, final int nodes, final int tokenMs) {
+        cluster = new Cluster(
+                new EngineMix(String.valueOf(engine.letter()).repeat(nodes)),
+                ClusterSettings.DEFAULT
+                        .withTransport(ClusterTransport.KNET_IPV4)
+                        .withTokenMs(tokenMs)
+                        .with(List.of("token_coefficient: 0")),
+                0);
+        runner = new FaultRunner(cluster.network(), SwitchPort.UNLIMITED, this);
+        unsettled = WriteHistory.of(nodes);
+    }
+
+    /** Starts the engines and the writers, and waits until all writers receive the same writes. */
+    void start() {
+        cluster.network().setFaults(link -> link.withDelay(DELAY_NS));
+        cluster.start();
+        cluster.engines()
+                .forEach(engine -> writers.add(new QuorumWriterProcess(engine, WRITES_PER_SECOND, cluster::diagnosis)));
+        settle();
+    }
+
+    /**
+     * Injects the faults, waits for a ring of all nodes, and returns what the writers have reported since the last trial.
+     *
+     * @throws IllegalStateException if a process has exited, or the ring has not recovered
+     */
+    WriteHistory run(final WriteTrial trial) {
+        runner.run(trial.faults(), RingProbe.nowMs());
+        return settle();
+    }
+
+    /** Returns the directory with the engines' logs. */
+    Path directory() {
+        return cluster.engine(1).configuration().getParent().getParent();
+    }
+
+    /** Returns the reports that no trial has returned. */
+    WriteHistory unsettled() {
+        for (int i = 0; i < writers.size(); i++) {
+            unsettled.reports().get(i).addAll(writers.get(i).takeReports());
+        }
+        return unsettled;
+    }
+
+    private WriteHistory settle() {
+        final List<Integer> lengths = unsettled().lengths();
+        final long deadlineMs = RingProbe.nowMs() + Cluster.FORMATION.toMillis();
+        while (FaultRunner.sleepUntil(RingProbe.nowMs() + POLL_MS) < deadlineMs) {
+            final Optional<WriteHistory> settled = unsettled().removeSettled(lengths);
+            if (settled.isPresent()) {
+                return settled.get();
+            }
+            for (final QuorumWriterProcess writer : writers) {
+                if (!writer.isAlive()) {
+                    throw new IllegalStateException("the " + writer + " has exited");
+                }
+            }
+        }
+        throw new IllegalStateException("no write reached all nodes within " + Cluster.FORMATION.toSeconds() + " s");
+    }
+
+    /** Pauses the whole host. The writer runs whenever its engine does. */
+    @Override
+    public Runnable begin(final ScheduledFault fault) {
+        final QuorumWriterProcess writer = writers.get(fault.nodes().getFirst() - 1);
+        final EngineUnderTest engine = writer.engine();
+        engine.pause();
+        writer.pause();
+        return () -> {
+            writer.resume();
+            engine.resume();
+        };
+    }
+
+    @Override
+    public void close() {
+        writers.forEach(QuorumWriterProcess::close);
+        cluster.close();
+    }
+}
