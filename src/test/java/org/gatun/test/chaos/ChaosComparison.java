@@ -1,183 +1,159 @@
 package org.gatun.test.chaos;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.gatun.test.chaos.ComparePlan.Episode;
 import org.gatun.test.chaos.EpisodeRing.Outcome;
 import org.gatun.test.engines.EngineMix;
 
 /**
- * Compares a Gatun ring and a mixed ring with a C ring under one plan.
+ * Compares Gatun rings and mixed rings with C rings under the same faults.
  *
- * <p>Faults race with the token, so two runs of the same engine differ too. An episode in which a ring is worse than C
- * is therefore repeated on new rings of both kinds. The difference is reproducible if the best of {@value #ROUNDS} runs
- * is still worse than the worst of as many runs of C. If both engines behave alike and a run is either good or bad,
- * that happens with a probability of at most 1 in 256. Not thread-safe.
+ * <p>Faults race with the token, so a single episode proves nothing. A metric is worse in total if a ring exceeded C's
+ * value, by more than the tolerance, in more episodes than C exceeded the ring's. Immutable.
+ *
+ * @param samples one for each run of an episode on a Gatun or mixed ring
  */
-final class ChaosComparison {
-    static final int ROUNDS = 4;
-
-    private final ComparePlan plan;
-    private final EngineMix reference;
-    private final Runner runner;
-    private final Map<Cell, List<Outcome>> outcomes = new LinkedHashMap<>();
-
+record ChaosComparison(List<Sample> samples) {
     /** Runs a plan on a ring; called concurrently for different rings. Rounds count from 1. */
     interface Runner {
         Map<Episode, Outcome> run(ComparePlan plan, EngineMix mix, int round);
     }
 
-    private record Cell(EngineMix mix, Episode episode) {}
+    /** The rings that are compared with C. */
+    enum Candidate {
+        GATUN,
+        MIXED;
 
-    /** A metric of an episode in which the first run of a ring differed from the first run of C. */
-    record Difference(EngineMix mix, Episode episode, EpisodeMetric metric) {}
-
-    /**
-     * What the comparison found for one seed.
-     *
-     * @param reproducible worse than C in every round
-     * @param byChance     worse than C in the first round, but not reproducibly
-     * @param better       better than C in the first round; not repeated
-     */
-    record Result(long seed, List<Difference> reproducible, List<Difference> byChance, List<Difference> better) {}
-
-    ChaosComparison(final ComparePlan plan, final Runner runner) {
-        this.plan = plan;
-        this.runner = runner;
-        reference = plan.pure('C');
-    }
-
-    /** Runs the rings and returns the result of each seed. Call it once. */
-    List<Result> run() {
-        final List<EngineMix> candidates = List.of(plan.pure('G'), plan.mixed());
-        final List<Difference> all = candidates.stream()
-                .flatMap(mix -> plan.episodes().stream()
-                        .flatMap(episode ->
-                                Stream.of(EpisodeMetric.values()).map(metric -> new Difference(mix, episode, metric))))
-                .toList();
-        runRound(all, 1);
-        final List<Difference> better =
-                all.stream().filter(one -> isWorse(one, reference, one.mix())).toList();
-        final List<Difference> byChance = new ArrayList<>(stillWorse(all));
-        final List<Difference> remaining = new ArrayList<>(byChance);
-        for (int round = 2; round <= ROUNDS && !remaining.isEmpty(); round++) {
-            runRound(remaining, round);
-            remaining.retainAll(stillWorse(remaining));
+        EngineMix mix(final ComparePlan plan) {
+            return this == GATUN ? plan.pure('G') : plan.mixed();
         }
-        byChance.removeAll(remaining);
-        return plan.episodes().stream()
-                .map(Episode::seed)
-                .distinct()
-                .map(seed -> new Result(seed, ofSeed(seed, remaining), ofSeed(seed, byChance), ofSeed(seed, better)))
-                .toList();
+
+        /**
+         * Returns by how many episodes the worse ones may outnumber the better ones. A mixed ring follows C corosync's
+         * rules, so it loses half of all races, and is allowed two standard deviations of that count.
+         */
+        double margin(final long differing) {
+            return this == GATUN ? 0 : 2 * Math.sqrt(differing);
+        }
     }
 
-    private static List<Difference> ofSeed(final long seed, final List<Difference> differences) {
-        return differences.stream().filter(one -> one.episode().seed() == seed).toList();
+    /** The outcome of an episode on a candidate, and on the C ring of the same round. */
+    record Sample(ComparePlan plan, Episode episode, Candidate candidate, Outcome outcome, Outcome reference) {
+        long value(final EpisodeMetric metric, final Outcome of) {
+            return metric.measure(plan, episode.faults(), of.history());
+        }
+
+        boolean isWorse(final EpisodeMetric metric) {
+            return metric.isWorse(plan, episode.faults(), value(metric, outcome), value(metric, reference));
+        }
+
+        boolean isBetter(final EpisodeMetric metric) {
+            return metric.isWorse(plan, episode.faults(), value(metric, reference), value(metric, outcome));
+        }
+
+        private String report(final boolean isVerbose) {
+            final boolean isWorse = Stream.of(EpisodeMetric.values()).anyMatch(this::isWorse);
+            if (!isWorse && !isVerbose) {
+                return "";
+            }
+            final String line = Stream.of(EpisodeMetric.values())
+                    .filter(metric -> isVerbose || isWorse(metric))
+                    .map(metric -> metric + " " + value(metric, outcome) + " (C " + value(metric, reference) + ")")
+                    .collect(Collectors.joining(
+                            ", ",
+                            "  seed " + episode.seed() + " " + episode + ", " + candidate.mix(plan)
+                                    + (isWorse ? " was worse: " : ": "),
+                            "\n"));
+            return !isWorse
+                    ? line
+                    : line + "  healthy nodes: " + plan.healthy(episode.faults()) + "\n"
+                            + views(candidate.mix(plan), outcome) + views(plan.pure('C'), reference)
+                            + "  repeat: bin/chaos compare --seed=" + episode.seed() + " --episodes=" + episode.number()
+                            + " --rounds=10\n";
+        }
+
+        private static String views(final EngineMix mix, final Outcome of) {
+            return "  views of " + mix + ", logs in " + of.origin() + "\n"
+                    + of.history().describe(mix.nodeIds());
+        }
     }
 
-    /** Runs the episodes of the differences once more, on their rings and on the C ring. */
-    private void runRound(final List<Difference> differences, final int round) {
-        final Map<EngineMix, CompletableFuture<Map<Episode, Outcome>>> runs = new LinkedHashMap<>();
-        Stream.concat(Stream.of(reference), differences.stream().map(Difference::mix))
-                .distinct()
-                .forEach(mix -> {
-                    final ComparePlan part = plan.only(episode -> differences.stream()
-                            .anyMatch(one ->
-                                    one.episode().equals(episode) && (mix.equals(reference) || mix.equals(one.mix()))));
-                    runs.put(
-                            mix,
-                            CompletableFuture.supplyAsync(() -> runner.run(part, mix, round), FaultRunner.NEW_THREAD));
-                });
+    /** Runs the episodes of a plan once on each of the three rings, concurrently. */
+    static ChaosComparison run(final ComparePlan plan, final int round, final Runner runner) {
+        final Map<EngineMix, CompletableFuture<Map<Episode, Outcome>>> runs = Stream.of(
+                        plan.pure('C'), plan.pure('G'), plan.mixed())
+                .collect(Collectors.toMap(
+                        mix -> mix,
+                        mix -> CompletableFuture.supplyAsync(
+                                () -> runner.run(plan, mix, round), FaultRunner.NEW_THREAD)));
         CompletableFuture.allOf(runs.values().toArray(CompletableFuture<?>[]::new))
                 .join();
-        runs.forEach((mix, run) -> run.join()
-                .forEach((episode, outcome) -> outcomes.computeIfAbsent(new Cell(mix, episode), _ -> new ArrayList<>())
-                        .add(outcome)));
+        return new ChaosComparison(plan.episodes().stream()
+                .flatMap(episode -> Stream.of(Candidate.values())
+                        .map(candidate -> new Sample(
+                                plan,
+                                episode,
+                                candidate,
+                                runs.get(candidate.mix(plan)).join().get(episode),
+                                runs.get(plan.pure('C')).join().get(episode))))
+                .toList());
     }
 
-    private List<Difference> stillWorse(final List<Difference> differences) {
-        return differences.stream()
-                .filter(one -> isWorse(one, one.mix(), reference))
-                .toList();
+    ChaosComparison plus(final ChaosComparison other) {
+        return new ChaosComparison(
+                Stream.concat(samples.stream(), other.samples.stream()).toList());
     }
 
-    private boolean isWorse(final Difference difference, final EngineMix ring, final EngineMix other) {
-        return difference
-                .metric()
-                .isWorse(
-                        plan,
-                        difference.episode().faults(),
-                        values(difference, ring).stream().min(Long::compare).orElseThrow(),
-                        values(difference, other).stream().max(Long::compare).orElseThrow());
+    boolean isWorseInTotal() {
+        return Stream.of(Candidate.values())
+                .anyMatch(candidate ->
+                        Stream.of(EpisodeMetric.values()).anyMatch(metric -> isWorseInTotal(candidate, metric)));
     }
 
-    private List<Long> values(final Difference difference, final EngineMix mix) {
-        final Episode episode = difference.episode();
-        return outcomes.get(new Cell(mix, episode)).stream()
-                .map(outcome -> difference.metric().measure(plan, episode.faults(), outcome.history()))
-                .toList();
+    private boolean isWorseInTotal(final Candidate candidate, final EpisodeMetric metric) {
+        final long worse = count(candidate, sample -> sample.isWorse(metric));
+        final long better = count(candidate, sample -> sample.isBetter(metric));
+        return worse - better > candidate.margin(worse + better);
     }
 
-    /** Returns one line with the values of all runs. */
-    private String summary(final Difference difference) {
-        return difference.episode() + ": " + difference.metric() + " " + difference.mix() + " "
-                + values(difference, difference.mix()) + ", " + reference + " " + values(difference, reference);
+    private long count(final Candidate candidate, final Predicate<Sample> condition) {
+        return of(candidate).filter(condition).count();
     }
 
-    /** Returns the views of the first run of both rings, and the command that reproduces the difference. */
-    private String details(final Difference difference) {
-        final Episode episode = difference.episode();
-        final StringBuilder text = new StringBuilder("  healthy nodes: " + plan.healthy(episode.faults()) + "\n");
-        for (final EngineMix mix : List.of(difference.mix(), reference)) {
-            final Outcome outcome = outcomes.get(new Cell(mix, episode)).getFirst();
-            text.append("  views of ")
-                    .append(mix)
-                    .append(", logs in ")
-                    .append(outcome.origin())
-                    .append('\n')
-                    .append(outcome.history().describe(mix.nodeIds()));
-        }
-        return text + "  reproduce: bin/chaos compare --seed=" + episode.seed() + " --episodes=" + episode.number()
-                + "\n";
+    private Stream<Sample> of(final Candidate candidate) {
+        return samples.stream().filter(sample -> sample.candidate() == candidate);
     }
 
-    /** Returns all metrics of the first run of each ring, for each episode of the seed. */
-    String measurements(final long seed) {
-        final StringBuilder text = new StringBuilder();
-        for (final Episode episode : plan.only(one -> one.seed() == seed).episodes()) {
-            text.append("  ").append(episode).append('\n');
-            for (final EngineMix mix : List.of(reference, plan.pure('G'), plan.mixed())) {
-                text.append("    ").append(mix);
-                for (final EpisodeMetric metric : EpisodeMetric.values()) {
-                    text.append(" " + metric + "="
-                            + values(new Difference(mix, episode, metric), mix).getFirst());
-                }
-                text.append('\n');
+    /** Returns the views of each episode that was worse than C and, if verbose, the values of all. */
+    String episodes(final boolean isVerbose) {
+        return samples.stream().map(sample -> sample.report(isVerbose)).collect(Collectors.joining());
+    }
+
+    /** Returns a table of how often each metric was better and worse than C, and of its sums. */
+    String totals() {
+        final String row = "%-6s %-16s %7s %7s %10s %10s%s%n";
+        final StringBuilder text =
+                new StringBuilder(row.formatted("ring", "metric", "better", "worse", "sum", "sum of C", ""));
+        for (final Candidate candidate : Candidate.values()) {
+            for (final EpisodeMetric metric : EpisodeMetric.values()) {
+                text.append(row.formatted(
+                        candidate,
+                        metric,
+                        count(candidate, sample -> sample.isBetter(metric)),
+                        count(candidate, sample -> sample.isWorse(metric)),
+                        of(candidate)
+                                .mapToLong(sample -> sample.value(metric, sample.outcome()))
+                                .sum(),
+                        of(candidate)
+                                .mapToLong(sample -> sample.value(metric, sample.reference()))
+                                .sum(),
+                        isWorseInTotal(candidate, metric) ? "  WORSE THAN C" : ""));
             }
-        }
-        return text.toString();
-    }
-
-    /** Returns a human-readable report of the plan and a result of {@link #run}. */
-    String report(final Result result) {
-        final StringBuilder text = new StringBuilder("seed " + result.seed() + " (" + plan + ") "
-                + (result.reproducible().isEmpty() ? "ok\n" : "FAILED\n"));
-        result.byChance()
-                .forEach(one ->
-                        text.append("  not reproducible: ").append(summary(one)).append('\n'));
-        final Map<Cell, List<Difference>> groups = new LinkedHashMap<>();
-        result.reproducible()
-                .forEach(one -> groups.computeIfAbsent(new Cell(one.mix(), one.episode()), _ -> new ArrayList<>())
-                        .add(one));
-        for (final List<Difference> group : groups.values()) {
-            group.forEach(
-                    one -> text.append("  WORSE THAN C: ").append(summary(one)).append('\n'));
-            text.append(details(group.getFirst()));
         }
         return text.toString();
     }

@@ -6,35 +6,30 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.gatun.test.chaos.ChaosComparison.Difference;
-import org.gatun.test.chaos.ChaosComparison.Result;
+import java.util.stream.IntStream;
 import org.gatun.test.chaos.ComparePlan.Episode;
 import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.chaos.EpisodeRing.Outcome;
-import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ChaosComparisonTest {
     private static final ComparePlan PLAN = EpisodeMetricTest.plan(List.of(1, 1, 1));
-    private static final List<Difference> NONE = List.of();
-    private static final List<Difference> EXTRA_VIEW =
-            List.of(new Difference(new EngineMix("GGG"), PLAN.episodes().getLast(), EpisodeMetric.VIEWS));
 
-    private final Map<String, Integer> runs = new ConcurrentHashMap<>();
-
-    /** The arguments have a letter for each run of a ring: X if it installs a needless view in seed 7. */
-    private ChaosComparison comparison(final String gatun, final String corosync) {
-        final Map<String, String> scripts = Map.of("GGG", gatun, "CCC", corosync, "GCG", "-");
-        return new ChaosComparison(PLAN, (plan, mix, _) -> {
-            final int run = runs.merge(mix.letters(), 1, Integer::sum);
-            return plan.episodes().stream()
-                    .collect(Collectors.toMap(
-                            episode -> episode,
-                            episode -> outcome(episode.seed() == 7
-                                    && scripts.get(mix.letters()).charAt(run - 1) == 'X')));
-        });
+    /** The arguments have a letter for each round of a ring: X if it installs a needless view in seed 7. */
+    private static ChaosComparison compare(final String gatun, final String mixed, final String corosync) {
+        final Map<String, String> scripts = Map.of("GGG", gatun, "GCG", mixed, "CCC", corosync);
+        final ChaosComparison.Runner runner = (plan, mix, round) -> plan.episodes().stream()
+                .collect(Collectors.toMap(
+                        episode -> episode,
+                        episode -> outcome(episode.seed() == 7
+                                && scripts.get(mix.letters()).charAt(round - 1) == 'X')));
+        return IntStream.rangeClosed(1, corosync.length())
+                .mapToObj(round -> ChaosComparison.run(PLAN, round, runner))
+                .reduce(ChaosComparison::plus)
+                .orElseThrow();
     }
 
     private static Outcome outcome(final boolean extraView) {
@@ -42,36 +37,34 @@ final class ChaosComparisonTest {
         return new Outcome(new EpisodeHistory(views, List.of(), 100, true), "logs", 0);
     }
 
-    @Test
-    void shouldRunEachRingOnceIfNoneIsWorse() {
-        assertEquals(List.of(), comparison("X", "X").run().getLast().reproducible());
-        assertEquals(Map.of("GGG", 1, "CCC", 1, "GCG", 1), runs);
+    @ParameterizedTest
+    @CsvSource({
+        "X,      X,      X,      false",
+        "X-,     --,     -X,     false",
+        "XX-,    ---,    --X,    true",
+        "----,   XXXX,   ----,   false",
+        "-----,  XXXXX,  -----,  true",
+        "------, XXXXX-, -----X, false"
+    })
+    void shouldJudgeTotalOfEachRing(
+            final String gatun, final String mixed, final String corosync, final boolean isWorse) {
+        assertEquals(isWorse, compare(gatun, mixed, corosync).isWorseInTotal());
     }
 
     @Test
-    void shouldReportDifferenceOfAllRoundsWithViewsAndCommand() {
-        final ChaosComparison comparison = comparison("XXXX", "----");
-        final List<Result> results = comparison.run();
-        assertEquals(List.of(new Result(6, NONE, NONE, NONE), new Result(7, EXTRA_VIEW, NONE, NONE)), results);
-        assertEquals(Map.of("GGG", 4, "CCC", 4, "GCG", 1), runs);
-        final String report = comparison.report(results.getLast());
-        assertTrue(report.contains("VIEWS GGG [1, 1, 1, 1], CCC [0, 0, 0, 0]"), report);
+    void shouldReportWorseEpisodeWithViewsAndCommand() {
+        final String report = compare("X", "-", "-").episodes(false);
+        assertTrue(report.contains("GGG was worse: VIEWS 1 (C 0)"), report);
         assertTrue(report.contains("node 1: 40 ms [1, 2, 3] quorate"), report);
         assertTrue(report.contains("bin/chaos compare --seed=7 --episodes=2"), report);
+        assertEquals("", compare("-", "-", "X").episodes(false));
     }
 
     @Test
-    void shouldDismissDifferenceThatCorosyncShowsToo() {
-        assertEquals(
-                new Result(7, NONE, EXTRA_VIEW, NONE),
-                comparison("XXX", "--X").run().getLast());
-    }
-
-    @Test
-    void shouldDismissDifferenceThatDoesNotRecur() {
-        assertEquals(
-                new Result(7, NONE, EXTRA_VIEW, NONE),
-                comparison("X-", "--").run().getLast());
+    void shouldPrintCountsAndSums() {
+        final String totals = compare("XX-X", "----", "--XX").totals().replaceAll(" +", " ");
+        assertTrue(totals.contains("GATUN VIEWS 1 2 3 2 WORSE THAN C\n"), totals);
+        assertTrue(totals.contains("MIXED VIEWS 2 0 0 2\n"), totals);
     }
 
     @Test

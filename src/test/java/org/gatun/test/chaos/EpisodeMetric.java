@@ -9,7 +9,7 @@ import org.gatun.test.chaos.EpisodeHistory.View;
 /**
  * What {@code bin/chaos compare} measures in each episode; less is better. Tolerances cover only the phase of the
  * protocol's periodic timers and the scheduling of the test machine. {@link ChaosComparison} deals with races by
- * repetition.
+ * counting them.
  */
 enum EpisodeMetric {
     /**

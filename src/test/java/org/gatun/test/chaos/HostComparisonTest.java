@@ -1,11 +1,11 @@
 package org.gatun.test.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.gatun.test.chaos.ChaosComparison.Result;
+import org.gatun.test.chaos.ChaosComparison.Sample;
 import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,10 +33,15 @@ final class HostComparisonTest {
         final ComparePlan plan = ComparePlan.of(SEED, 1).getFirst().only(episode -> episode.number() == 3);
         assertEquals(
                 HostFault.REJECT, plan.episodes().getFirst().faults().getFirst().kind());
-        final ChaosComparison comparison = new ChaosComparison(plan, EpisodeRing::run);
-        final Result result = comparison.run().getFirst();
-        assertEquals(List.of(), result.reproducible(), comparison.report(result));
-        final String measurements = comparison.measurements(SEED);
-        assertFalse(measurements.contains(EpisodeMetric.VIEWS + "=0"), "the fault had no effect:\n" + measurements);
+        final ChaosComparison comparison = ChaosComparison.run(plan, 1, EpisodeRing::run);
+        final String report = comparison.episodes(true);
+        assertEquals("", comparison.episodes(false), "worse than C");
+        for (final Sample sample : comparison.samples()) {
+            assertNotEquals(
+                    0, sample.value(EpisodeMetric.VIEWS, sample.outcome()), "the fault had no effect:\n" + report);
+            assertNotEquals(
+                    0, sample.value(EpisodeMetric.VIEWS, sample.reference()), "the fault had no effect:\n" + report);
+            assertTrue(sample.outcome().history().recovered(), report);
+        }
     }
 }
