@@ -85,15 +85,17 @@ final class UniformDeliveryTest {
         }
     }
 
-    /** The token numbers the burst, and reaches the other node of the minority. */
+    /** The rule of node 5 keeps the token from being parked, and the token still reaches node 2. */
     @Test
     void shouldNotDeliverWhatTheTokenHasNumberedInAMinority() {
         try (ScriptedRing cluster = ring(5)) {
-            cluster.loss = apart(1, 2);
-            cluster.node(1).send(1, 2, 3);
+            cluster.node(5).ring.updateQuorumRule(new FencingDeadlineTest.Majority(5, 1));
             cluster.run(STALL_MS);
-            assertEquals(3, cluster.node(1).statistic("srp.mcast_tx"));
-            assertEquals(List.of(), nodesWith(cluster, "1:1"));
+            cluster.loss = apart(1, 2);
+            cluster.node(2).send(WRITE);
+            cluster.run(STALL_MS);
+            assertFalse(cluster.node(2).ring.sender().hasBacklog());
+            assertEquals(List.of(), nodesWith(cluster, "2:77"));
         }
     }
 
@@ -131,6 +133,22 @@ final class UniformDeliveryTest {
         }
     }
 
+    /** The majority has a write of node 2 that comes first. Both could take the same lock. */
+    @Test
+    void shouldHoldTheEventsOfAMinorityBehindAGap() {
+        try (ScriptedRing cluster = ring(3, 2, 3, 2, 3, 2, 3)) {
+            cluster.loss = hop -> hop.from() == 2 && hop.to().id == 3 || hop.type() == TotemHeader.ORF_TOKEN;
+            cluster.node(3).send(WRITE);
+            cluster.node(2).send(WRITE);
+            cluster.run(1);
+            assertEquals(List.of("2:77", "3:77"), messages(cluster.node(1)));
+            cluster.loss = apart(3);
+            cluster.run(RECOVERY_MS);
+            assertEquals(List.of("3:77"), messages(cluster.node(3)));
+            assertEquals(0, cluster.node(3).firstHeldEvent);
+        }
+    }
+
     @Test
     void shouldNotRecoverAMessageWithoutThePreviousOneOfItsSender() {
         try (ScriptedRing cluster = ring(3, 2, 2, 2, 2)) {
@@ -161,12 +179,12 @@ final class UniformDeliveryTest {
     }
 
     /**
-     * Node 3 crashes, and the others send two messages each, which are lost and partly follow its numbers. Only node 1
+     * Node 3 crashes, and the others send three messages each, which are lost and partly follow its numbers. Only node 1
      * completes the recovery, in which it delivers them.
      */
     private static void interruptRecovery(final ScriptedRing cluster) {
         cluster.loss = hop -> true;
-        for (int value = 1; value <= 2; value++) {
+        for (int value = 1; value <= 3; value++) {
             cluster.node(1).send(value);
             cluster.node(2).send(value);
             cluster.runNs(MS / 10);
@@ -179,7 +197,7 @@ final class UniformDeliveryTest {
         cluster.node(2).discardPending();
         cluster.node(2).resume(true);
         assertEquals(RingState.RECOVERY, cluster.node(2).ring.state());
-        assertEquals(4, messages(cluster.node(1)).size());
+        assertEquals(6, messages(cluster.node(1)).size());
         assertEquals(-1, cluster.node(1).firstHeldEvent);
     }
 

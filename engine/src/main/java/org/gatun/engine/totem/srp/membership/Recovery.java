@@ -191,7 +191,7 @@ public final class Recovery {
         receiveWindow.acknowledgements.confirm(isQuorum() ? oldRing.highSeq() : highDelivered);
         // The messages that a quorum holds go first. They may end a synchronisation, which would release the events.
         receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
-        areEventsHeld |= receiveWindow.hasUnconfirmed(transMembers);
+        areEventsHeld |= !isQuorum() && receiveWindow.hasUnconfirmed(transMembers);
         if (areEventsHeld) {
             ring.listener.onUnacknowledgedMessages();
         }

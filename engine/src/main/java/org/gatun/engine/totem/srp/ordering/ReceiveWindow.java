@@ -392,11 +392,17 @@ public final class ReceiveWindow {
         }
     }
 
-    /** Returns whether a recovery with these transitional members would deliver a message that no quorum may hold. */
+    /**
+     * Returns whether a recovery with these transitional members would deliver a uniform message that no quorum may hold,
+     * or one behind a gap that a quorum may fill.
+     */
     public boolean hasUnconfirmed(final NodeSet senders) {
         boolean hasUnconfirmed = false;
         for (int seq = oldRing.highSeq(); !hasUnconfirmed && seq - highDelivered > 0; seq--) {
-            hasUnconfirmed = isUnconfirmed(regular.get(seq)) && isKept(regular.get(seq), senders);
+            final Frame frame = regular.get(seq);
+            hasUnconfirmed = seq - oldRing.aru() > 0
+                    ? frame != null && McastMessage.isUniform(frame) && isKept(frame, senders)
+                    : isUnconfirmed(frame);
         }
         return hasUnconfirmed;
     }
