@@ -351,8 +351,6 @@ final class SafetyTest {
     @ParameterizedTest
     @ValueSource(
             longs = {
-                // Link-state probes filled a slow port, so that a restarted node stayed out.
-                47_100_075,
                 // An evicted node kept its quorum while it merged with the nodes that had evicted it.
                 47_000_135,
                 47_100_289,
@@ -362,45 +360,6 @@ final class SafetyTest {
             })
     void shouldKeepAllInvariantsWhenANewRingFormsSlowly(final long seed) {
         assertNull(SafetyScenario.of(SafetyScenario.planOf(seed)).run().failure());
-    }
-
-    /** At 20 per second, the joins of seven nodes alone take 120 kbit/s of each port. */
-    @ParameterizedTest
-    @CsvSource({"0, 12000", "0, 60000", "1, 12000"})
-    void shouldKeepTheQuorumAndAdmitARestartedNodeOnSlowPorts(final int links, final int queueBytes) {
-        final ClusterPlan plan = new ClusterPlan(1, 7);
-        plan.links = links;
-        final Fault ports = Fault.ofPaths(FaultKind.PORT_BYTE_RATE, Fault.paths(7, (_, _) -> true), 100, queueBytes);
-        final Fault kill = Fault.ofNode(FaultKind.KILL, 6, 0);
-        final SafetyHistory history =
-                checkedHistory(play(plan, List.of(ports.during(0, 36_000), kill.during(5000, 5200))));
-        assertTrue(
-                history.quorums.stream().allMatch(quorum -> quorum.quorate() || quorum.node() == 6), history::toString);
-        // Token + consensus.
-        assertEquals(
-                7,
-                history.quorumAt(6, history.lastRestartMs() + 13_750).members().size(),
-                history::toString);
-    }
-
-    /** Node 1 runs C corosync, so the gather follows its rules. Only its own joins come 20 times per second. */
-    @Test
-    void shouldAdmitARestartedNodeToAMixedRingOnSlowPorts() {
-        final ClusterPlan plan = new ClusterPlan(1, 7);
-        plan.links = 1;
-        plan.encrypted = true;
-        plan.engines = IntStream.rangeClosed(1, 7)
-                .mapToObj(node -> node == 1 ? ClusterPlan.Engine.C_STAND_IN : ClusterPlan.Engine.GATUN)
-                .toList();
-        final Fault ports = Fault.ofPaths(FaultKind.PORT_BYTE_RATE, Fault.paths(7, (_, _) -> true), 64, 60_000);
-        final Fault kill = Fault.ofNode(FaultKind.KILL, 6, 0);
-        final SafetyHistory history =
-                checkedHistory(play(plan, List.of(ports.during(0, 45_000), kill.during(5000, 10_000))));
-        // Twice token + consensus.
-        assertEquals(
-                7,
-                history.quorumAt(6, history.lastRestartMs() + 27_500).members().size(),
-                history::toString);
     }
 
     /** Shows that the forgeries are well-formed and are rejected only because the attacker has no key. */

@@ -7,13 +7,13 @@ import java.util.Set;
  * agree on that in the commit token, before the ring is installed.
  *
  * <p>On the wire a set of capabilities is a 32-bit mask. A bit is never reused: an incompatible change to an extension
- * takes a new bit. Bits 1, 5 and 7 are retired. Unknown bits drop out of the intersection.
+ * takes a new bit. Bits 1, 2, 5 and 7 are retired. Unknown bits drop out of the intersection.
  */
 public enum ProtocolExtension {
     /** Messages of {@link MessageKind#SAFE} are delivered only when every member has received them. */
     SAFE_DELIVERY(0),
     /** Nodes exchange link state and choose the next ring from it. */
-    LINK_STATE(2),
+    LINK_STATE(10),
     /** A member is excluded as soon as its {@link ExitNotice} arrives. Requires {@link #LINK_STATE}. */
     EXIT_NOTICE(3),
     /**

@@ -58,11 +58,6 @@ public interface TransportControl {
      */
     default void useAllLinks(final boolean all) {}
 
-    /** Returns the current round-trip time to a node in nanoseconds, or 0 if it is unknown. Must not allocate. */
-    default long roundTripNs(final int nodeId) {
-        return 0;
-    }
-
     /** Returns the longest time, in milliseconds, for which frames are still dropped after an outage has ended. */
     default int linkRecoveryMs() {
         return 0;

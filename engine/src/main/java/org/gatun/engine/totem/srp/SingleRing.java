@@ -312,12 +312,11 @@ public final class SingleRing implements TransportListener {
     private void onLossRecoveryTimer(final long nowNs) {
         ring.lossRecovery.backOff(nowNs);
         // Under back pressure the original has not left this host yet.
-        if (ring.transport.isBackPressured()
-                || ring.state() != RingState.GATHER && ring.lossRecovery.isPremature(nowNs)) {
+        if (ring.transport.isBackPressured()) {
             return;
         }
         switch (ring.state()) {
-            case GATHER -> membership.repeatJoin(nowNs);
+            case GATHER -> membership.sendJoin(nowNs);
             case COMMIT -> ring.lastToken.send();
             case OPERATIONAL, RECOVERY -> tokenHandler.onTokenLate();
         }
@@ -338,7 +337,7 @@ public final class SingleRing implements TransportListener {
 
     /** Makes this node take part in the exchange of link reports, which it ignores otherwise. */
     public ReportExchange exchangeLinks(final ReportExchange.Listener listener) {
-        // Monitoring polls these, so they get an eighth of the slowest supported link, 128 kbit/s.
+        // Monitoring polls these, so they are limited to 16 kbit/s.
         links = new ReportExchange(ring, ExtensionEnvelope.LINKS_REQUEST, 2000, listener);
         return links;
     }

@@ -304,12 +304,6 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
     }
 
     @Override
-    public long roundTripNs(final int id) {
-        final KnetPeer peer = table.peer(id);
-        return peer == null ? 0 : peer.roundTripNs(nowNs);
-    }
-
-    @Override
     public int linkRecoveryMs() {
         return linkRecoveryMs;
     }

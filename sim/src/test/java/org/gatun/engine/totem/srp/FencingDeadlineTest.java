@@ -182,7 +182,7 @@ final class FencingDeadlineTest {
     void shouldContinueAloneOneConsensusTimeoutAfterLearningOfAnEviction(final boolean mixed) {
         try (ScriptedRing cluster = busyRing(3, 0, mixed)) {
             // Only the commit token tells node 1 of its eviction. The others admit it once they have stopped probing.
-            cluster.loss = hop -> hop.to().id == 1 && SlowPathTest.isProbe(hop.bytes());
+            cluster.loss = hop -> hop.to().id == 1 && SlowFormationTest.isProbe(hop.bytes());
             final ScriptedNode node = evictNode1(cluster, deadlineMs(cluster));
             cluster.runUntil(
                     "the merge", timeoutMs(cluster), all -> !node.views.isEmpty() && node.operational(1, 2, 3));
@@ -213,7 +213,7 @@ final class FencingDeadlineTest {
             cluster.runUntil("a ring of one", 2 * deadlineMs(cluster), all -> node.operational(1));
             final int from = cluster.wire.size();
             cluster.run(deadlineMs(cluster));
-            assertEquals(0, SlowPathTest.probeTimes(cluster, from, 1).length);
+            assertEquals(0, SlowFormationTest.probeTimes(cluster, from, 1).length);
         }
     }
 

@@ -787,7 +787,7 @@ final class LinkStateTest {
             final byte[] probe = cluster.wire.stream()
                     .filter(sent -> sent.from() == 3)
                     .map(ScriptedRing.Sent::bytes)
-                    .filter(SlowPathTest::isProbe)
+                    .filter(SlowFormationTest::isProbe)
                     .toList()
                     .getLast()
                     .clone();

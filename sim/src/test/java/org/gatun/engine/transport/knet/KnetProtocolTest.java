@@ -404,19 +404,6 @@ class KnetProtocolTest {
     }
 
     @Test
-    void shouldReportALastingDelayAsTheRoundTripUntilThePeerIsSilent() {
-        final Node one = new Node(1, "");
-        new Node(2, "");
-        cluster.run(1000);
-        cluster.transitNs = datagram -> 100_000_000;
-        cluster.run(700);
-        assertEquals(200_000_000, one.knet.roundTripNs(2));
-        cluster.receives = (node, datagram) -> false;
-        cluster.run(1300);
-        assertEquals(0, one.knet.roundTripNs(2));
-    }
-
-    @Test
     void shouldNotReportRepeatedRestartsAsDuplicateNode() {
         new Node(1, "");
         try (LogCapture log = new LogCapture("KNET")) {

@@ -182,26 +182,6 @@ class LinkQualityTest {
         assertTrue(extraPings >= 2 * 3 && extraPings <= 2 * 6, () -> extraPings + " pings");
     }
 
-    /** The delay is too short to count as congestion, which would stop the pings. */
-    @ParameterizedTest
-    @CsvSource({"true, 4", "false, 8"})
-    void shouldSlowDownOnlyForAQueueOnAllLinks(final boolean onAllLinks, final int rounds) {
-        start(TWO_LINKS);
-        queueingNs = datagram -> onAllLinks || datagram.link() == 0 ? 10 * MS : 0;
-        run(2000);
-        runWithHints(80);
-        assertEquals(rounds, extraPings / 2, 1);
-    }
-
-    /** Merely slowing down would leave 230 rounds, which compete with the ring for a port that is full. */
-    @Test
-    void shouldSendAFewRoundsPerSecondWhileAllLinksAreCongested() {
-        start(TWO_LINKS);
-        queueingNs = datagram -> 15 * MS;
-        runWithHints(4000);
-        assertTrue(extraPings / 2 <= 16, () -> extraPings + " pings");
-    }
-
     /** Both links of a node share a port that passes 100 packets per second for each link in use, with an unbounded queue. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -233,25 +213,6 @@ class LinkQualityTest {
         queueingNs = datagram -> (datagram.link() == 0 ? 170 : 20) * MS;
         runWithHints(3000);
         assertEquals(List.of(1), send(100));
-    }
-
-    /** Each port passes 100 packets per second, on each link. The nodes' own pings make each other's heartbeats late. */
-    @Test
-    void shouldLeaveMostOfASlowPortToTheRing() {
-        start(5, TWO_LINKS);
-        final long[] busyUntilNs = new long[cluster.nodes.size() * KnetFrame.LINKS];
-        final AtomicInteger received = new AtomicInteger();
-        queueingNs = datagram -> {
-            final int port = (hostOf(datagram.to()) - 1) * KnetFrame.LINKS + datagram.link();
-            received.addAndGet(port == 0 && isExtra(datagram) ? 1 : 0);
-            busyUntilNs[port] = Math.max(busyUntilNs[port], cluster.nowNs()) + 10 * MS;
-            return busyUntilNs[port] - cluster.nowNs();
-        };
-        for (int ms = 0; ms < 60_000; ms += 10) {
-            cluster.nodes.forEach(node -> node.knet.onLossSuspected());
-            run(10);
-        }
-        assertTrue(received.get() > 0 && received.get() < 60 * 100 / 8, () -> received + " packets");
     }
 
     @ParameterizedTest

@@ -52,9 +52,6 @@ public final class JoinHandler {
         }
         detector.onCapabilities(join.systemFrom, join.capabilities, nowNs);
         detector.onJoinReceived(join.systemFrom, nowNs);
-        if (join.hasTimestamp && join.systemFrom != ring.myId) {
-            ring.pathRoundTrips.addSample(join.systemFrom, join.timestampMs, join.transitMs(ring.myId), nowNs);
-        }
         if (filter.isStaleAfterPause(join, nowNs) || !membership.admits(join.systemFrom, nowNs)) {
             return;
         }

@@ -123,7 +123,7 @@ final class LinkStatePolicy {
      * links work. A slow gather alone is no such cause.
      */
     private void continueProbing(final long nowNs) {
-        prober.activateFor(prober.periodNs() + 2 * (nowNs - probingSinceNs), nowNs);
+        prober.activateFor(detector.intervalNs() + 2 * (nowNs - probingSinceNs), nowNs);
     }
 
     /** Brings the next tick forward. A peer that has missed a departure might otherwise yield to the departed node. */
@@ -208,7 +208,7 @@ final class LinkStatePolicy {
         if (excluded.size() > 0 || !missingLinks.isEmpty() || !reportedLinks.isEmpty()) {
             continueProbing(nowNs);
         } else if (isGathering && nowNs - probesDueNs >= 0) {
-            prober.activateFor(2 * prober.periodNs(), nowNs);
+            prober.activateFor(2 * detector.intervalNs(), nowNs);
         }
         if (prober.isActive(nowNs)) {
             for (int i = 0; i < known.size(); i++) {

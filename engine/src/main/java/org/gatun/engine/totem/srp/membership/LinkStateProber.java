@@ -10,12 +10,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.gatun.engine.totem.srp.state.FailureDetector;
-import org.gatun.engine.totem.srp.state.PathRoundTrips;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
-import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.PeerStatus;
@@ -26,10 +24,8 @@ import org.gatun.engine.totem.srp.wire.PeerStatus;
  *  offset  size  field           type  meaning
  *       0     4  active_ms       u32   for how much longer the sender wants all nodes to probe; at least
  *                                      half of what its peers want
- *       4     2  timestamp       u16   the sender's clock in milliseconds
- *       6     a  advertisement         the sender's {@link LinkStateAdvertisement}, with n links
- *     6+a   2*n  transit         u16   for each of those links, as in a {@link JoinMessage}
- *  6+a+2n     r  relayed               any advertisements that the sender relays
+ *       4     a  advertisement         the sender's {@link LinkStateAdvertisement}
+ *     4+a     r  relayed               any advertisements that the sender relays
  * </pre>
  * A healthy ring sends no probes. Probing starts with a lost token or a slow gather, and spreads to every node that
  * receives a probe. It ends when no link is bad and no exclusion is pending; {@link LinkStatePolicy} decides that. The
@@ -44,12 +40,8 @@ final class LinkStateProber {
      */
     private static final int RELAY_LIMIT = 1100;
 
-    /** The longest time between two probes, in probe intervals, at which one lost probe does not make a peer silent. */
-    private static final int MAX_INTERVALS = (FailureDetector.SILENT_INTERVALS - 1) / 2;
-
-    private static final int TIMESTAMP = ExtensionEnvelope.BODY + Integer.BYTES;
-    private static final int ADVERTISEMENT = TIMESTAMP + Short.BYTES;
-    private static final int LENGTH_MAX = ADVERTISEMENT + LinkStateAdvertisement.LENGTH_MAX + Short.BYTES * NodeSet.MAX;
+    private static final int ADVERTISEMENT = ExtensionEnvelope.BODY + Integer.BYTES;
+    private static final int LENGTH_MAX = ADVERTISEMENT + LinkStateAdvertisement.LENGTH_MAX;
     private static final long NANOS_PER_MS = 1_000_000;
 
     private final RingContext ring;
@@ -68,9 +60,6 @@ final class LinkStateProber {
     private long activeUntilNs;
     /** The part of {@link #activeUntilNs} that this node has caused itself. */
     private long wantedUntilNs;
-
-    /** The time between two probes on a slow path, or 0. */
-    private long slowPeriodNs;
 
     private long installedSeq;
     private long installedNs;
@@ -115,10 +104,6 @@ final class LinkStateProber {
         installedSeq = ring.seq();
         installedNs = nowNs;
         evicted.set(evictedMembers);
-        if (!isActive(nowNs)) {
-            // No probe will replace the samples.
-            ring.pathRoundTrips.reset();
-        }
     }
 
     /**
@@ -128,23 +113,15 @@ final class LinkStateProber {
      */
     boolean onProbe(final Frame frame, final long nowNs) {
         final LinkStateAdvertisement direct = LinkStateAdvertisement.decode(frame, ADVERTISEMENT);
-        if (direct == null
-                || !isPeer(direct.origin())
-                || transitOffset(direct, direct.links().length) > frame.length()) {
+        if (direct == null || !isPeer(direct.origin())) {
             ring.counters.rxMsgDropped++;
             return false;
         }
-        final int mine = direct.indexOf(ring.myId);
-        ring.pathRoundTrips.addSample(
-                direct.origin(),
-                (short) frame.getShort(TIMESTAMP),
-                mine < 0 ? JoinMessage.NO_TRANSIT : (short) frame.getShort(transitOffset(direct, mine)),
-                nowNs);
         boolean changed = store(direct, nowNs);
         changed |= detector.onProbe(direct, nowNs);
         activeUntilNs = extend(
                 activeUntilNs, Integer.toUnsignedLong(frame.getInt(ExtensionEnvelope.BODY)) * NANOS_PER_MS, nowNs);
-        for (int at = transitOffset(direct, direct.links().length); at < frame.length(); ) {
+        for (int at = ADVERTISEMENT + direct.length(); at < frame.length(); ) {
             final LinkStateAdvertisement relayed = LinkStateAdvertisement.decode(frame, at);
             if (relayed == null) {
                 ring.counters.rxMsgDropped++;
@@ -154,10 +131,6 @@ final class LinkStateProber {
             at += relayed.length();
         }
         return changed;
-    }
-
-    private static int transitOffset(final LinkStateAdvertisement sender, final int index) {
-        return ADVERTISEMENT + sender.length() + Short.BYTES * index;
     }
 
     /** Stores a peer's advertisement, and returns true if its content is new. */
@@ -174,7 +147,7 @@ final class LinkStateProber {
     }
 
     /**
-     * Sends a probe if one is due, or if its content has changed and no path is slow.
+     * Sends a probe if one is due, or if its content has changed.
      *
      * @param known the nodes of the current ring or gather
      * @return the recent advertisements of all nodes, including this one, in a new list
@@ -191,18 +164,8 @@ final class LinkStateProber {
         relayed.removeIf(other -> !isMissedByAny(other.origin(), receivers));
         final boolean changed = !own.hasSameContent(sent)
                 || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
-        final long slowPathNs =
-                Math.min(ring.pathRoundTrips.slowPathNs(described, nowNs), MAX_INTERVALS * detector.intervalNs());
-        // Fewer probes would delay a change or a rating, and could not tell loss from silence.
-        final boolean isSteady = slowPathNs > 0
-                && !changed
-                && own.isClean()
-                && recent.stream().allMatch(LinkStateAdvertisement::isClean);
-        slowPeriodNs = isSteady ? slowPathNs : 0;
-        // A full queue keeps changing the link state, so an extra probe for each change would keep it full.
-        final boolean isDue = changed && slowPathNs == 0 || untilNextProbeNs(nowNs) <= 0;
         // Under back pressure a probe would only lengthen the queue.
-        if (isDue && !ring.transport.isBackPressured() && !deadline.hasExpired()) {
+        if ((changed || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isBackPressured() && !deadline.hasExpired()) {
             send(own, relayed, nowNs);
         }
         changedOrigins.clear();
@@ -223,12 +186,7 @@ final class LinkStateProber {
 
     /** Returns the time until the next periodic probe; zero or less if it is due. */
     long untilNextProbeNs(final long nowNs) {
-        return periodNs() - (nowNs - sentNs);
-    }
-
-    /** Returns the time between two periodic probes, as of the last call of {@link #probe}. */
-    long periodNs() {
-        return Math.max(slowPeriodNs, detector.intervalNs());
+        return detector.intervalNs() - (nowNs - sentNs);
     }
 
     private LinkStateAdvertisement advertise(final NodeSet known, final long nowNs) {
@@ -275,14 +233,9 @@ final class LinkStateProber {
         // exchange.
         final long wantedNs = Math.max(wantedUntilNs - nowNs, (activeUntilNs - nowNs) / 2);
         bytes.putInt(ExtensionEnvelope.BODY, Math.clamp(wantedNs / NANOS_PER_MS, 0, Integer.MAX_VALUE));
-        bytes.putShort(TIMESTAMP, PathRoundTrips.timestampMs(nowNs));
         sent = own;
         sentNs = nowNs;
         int length = own.encode(bytes, ADVERTISEMENT);
-        for (final int nodeId : own.nodeIds().toArray()) {
-            bytes.putShort(length, ring.pathRoundTrips.transitMs(nodeId, nowNs));
-            length += Short.BYTES;
-        }
         // Rotate at random, so that all advertisements are relayed eventually even if they do not fit into one probe.
         Collections.rotate(others, others.isEmpty() ? 0 : ring.options.random().applyAsInt(others.size()));
         for (final LinkStateAdvertisement other : others) {

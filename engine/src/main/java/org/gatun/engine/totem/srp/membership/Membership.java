@@ -7,7 +7,6 @@ import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.GatherReason;
-import org.gatun.engine.totem.srp.state.PathRoundTrips;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
@@ -184,15 +183,7 @@ public final class Membership {
         ring.counters.membJoinTx++;
         ring.transport.discardPendingSends();
         final int length = JoinMessage.encode(joinBytes, false, ring.myId, ring.seq(), procList, failedList);
-        ring.multicastControl(
-                joinBytes,
-                JoinMessage.appendEnvelope(
-                        joinBytes,
-                        length,
-                        proposal.capabilities(),
-                        procList,
-                        PathRoundTrips.timestampMs(nowNs),
-                        nodeId -> ring.pathRoundTrips.transitMs(nodeId, nowNs)));
+        ring.multicastControl(joinBytes, ExtensionEnvelope.appendCapabilities(joinBytes, length, proposal.capabilities()));
     }
 
     public void sendLeave() {
@@ -215,16 +206,8 @@ public final class Membership {
                 ring.network.onJoinAwaited(procList.get(i));
             }
         }
-        repeatJoin(nowNs);
+        sendJoin(nowNs);
         ring.timers.arm(RingTimers.JOIN, ring.parameters().join(), nowNs);
-    }
-
-    /** Sends the join again, unless the last one is still under way on a slow path. */
-    public void repeatJoin(final long nowNs) {
-        if (!ring.offers(ProtocolExtension.LINK_STATE)
-                || nowNs - lastJoinNs >= ring.pathRoundTrips.slowPathNs(proposal.candidates(), nowNs)) {
-            sendJoin(nowNs);
-        }
     }
 
     public void onConsensusTimer(final long nowNs) {

@@ -42,7 +42,7 @@ public final class FailureDetector {
     static final int WINDOW = Integer.SIZE;
 
     /** The intervals without a probe that make a peer {@code SILENT}. Loss of a quarter does so once in 65,536 probes. */
-    public static final int SILENT_INTERVALS = WINDOW / 4;
+    private static final int SILENT_INTERVALS = WINDOW / 4;
 
     /** The customary detection multiplier of BFD (RFC 5880). One stray or duplicated probe admits no peer. */
     private static final int PROBATION_PROBES = 3;
@@ -93,7 +93,7 @@ public final class FailureDetector {
         this.ring = ring;
     }
 
-    /** Returns the time between two periodic probes, unless a path is slow. */
+    /** Returns the time between two periodic probes. */
     public long intervalNs() {
         return Math.max(1, ring.parameters().consensus() / WINDOW) * NANOS_PER_MS;
     }

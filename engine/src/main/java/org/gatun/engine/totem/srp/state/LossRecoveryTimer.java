@@ -129,11 +129,6 @@ public final class LossRecoveryTimer {
         arm(nowNs);
     }
 
-    /** Returns whether the path to a member has become so slow that the awaited token cannot be late yet. */
-    public boolean isPremature(final long nowNs) {
-        return nowNs - startNs < ring.pathRoundTrips.slowPathNs(ring.newMembers(), nowNs);
-    }
-
     private void arm(final long nowNs) {
         final long timeoutNs = estimator.probeTimeoutNs() << expiries;
         final int fixedMs = ring.state() == RingState.GATHER

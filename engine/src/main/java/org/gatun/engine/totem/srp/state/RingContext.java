@@ -36,7 +36,6 @@ public final class RingContext {
     public final LossRecoveryTimer lossRecovery = new LossRecoveryTimer(this);
     public final PauseDetector pauseDetector = new PauseDetector(this);
     public final FailureDetector detector = new FailureDetector(this);
-    public final PathRoundTrips pathRoundTrips = new PathRoundTrips(this);
     public final FramePool frames;
     /** The control messages and tokens that this node has sent to itself. */
     public final ArrayDeque<PooledFrame> loopBack = new ArrayDeque<>(LOOPBACK_CAPACITY);

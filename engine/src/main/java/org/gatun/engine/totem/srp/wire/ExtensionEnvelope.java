@@ -13,15 +13,13 @@ package org.gatun.engine.totem.srp.wire;
  * </pre>
  * Joins, merge detects and commit tokens carry an envelope of type {@link #CAPABILITIES}, and ORF tokens one of type
  * {@link #TOKEN}. Every other envelope is a frame of its own: its carrier is a {@link HoldCancelMessage} for ring 0,
- * which no node is a member of. Receivers ignore unknown versions and types. Types 3 and 7 are retired. Stateless.
+ * which no node is a member of. Receivers ignore unknown versions and types. Types 2, 3 and 7 are retired. Stateless.
  */
 public final class ExtensionEnvelope {
     /** Envelope type of data that is not a Gatun extension, or has an unknown version. */
     public static final int NONE = 0;
     /** Envelope type whose body starts with a u32 mask of the protocol extensions that the sender supports. */
     static final int CAPABILITIES = 1;
-    /** Envelope type whose body is a link-state probe. */
-    public static final int PROBE = 2;
     /** Envelope type without a body, by which an isolated node announces itself without disturbing any ring. */
     public static final int BEACON = 4;
     /** Envelope type without a body, which requests the membership history of every member. */
@@ -42,6 +40,8 @@ public final class ExtensionEnvelope {
     public static final int LINKS_REPLY = 13;
     /** Envelope type by which a member acknowledges the messages that it holds. */
     public static final int ACKNOWLEDGEMENT = 14;
+    /** Envelope type whose body is a link-state probe. */
+    public static final int PROBE = 15;
 
     static final int HEADER_LENGTH = 8;
     /** Offset of the body in an envelope that is a frame of its own. */

@@ -1,7 +1,5 @@
 package org.gatun.engine.totem.srp.wire;
 
-import java.util.function.IntUnaryOperator;
-
 /**
  * Wire format of the join message. A node id of 0 in the header makes it a leave message.
  * <pre>
@@ -14,21 +12,12 @@ import java.util.function.IntUnaryOperator;
  *      33   4*p  proc_list            u32     in the sender's order
  *    33+4p  4*f  failed_list          u32     in order of insertion
  * </pre>
- * Source: corosync exec/totemsrp.c, struct memb_join. An {@link ExtensionEnvelope} may follow, with this body:
- * <pre>
- *  offset  size  field         type  meaning
- *       0     4  capabilities  u32   those that all nodes of the sender's gather support
- *       4     2  timestamp     u16   the sender's clock in milliseconds
- *       6   2*p  transit       u16   for each node of proc_list, the least time from the timestamp of one of its
- *                                    last joins or probes to the arrival, by the sender's clock; 0 if unknown
- * </pre>
+ * Source: corosync exec/totemsrp.c, struct memb_join. An {@link ExtensionEnvelope} may follow, with the
+ * capabilities that all nodes of the sender's gather support.
  */
 public final class JoinMessage {
     public static final int LENGTH = 33;
-    public static final int LENGTH_MAX =
-            LENGTH + 2 * 4 * NodeSet.MAX + ExtensionEnvelope.CAPABILITIES_LENGTH + Short.BYTES * (1 + NodeSet.MAX);
-    /** The transit time that is reported for a node without enough recent samples. */
-    public static final short NO_TRANSIT = 0;
+    public static final int LENGTH_MAX = LENGTH + 2 * 4 * NodeSet.MAX + ExtensionEnvelope.CAPABILITIES_LENGTH;
 
     public boolean leave;
     public int systemFrom;
@@ -42,11 +31,6 @@ public final class JoinMessage {
     public int lastFailed;
 
     public int capabilities;
-    /** Whether {@link #timestampMs} and {@link #transitMs} are present. */
-    public boolean hasTimestamp;
-
-    public short timestampMs;
-    private final short[] transitsMs = new short[NodeSet.MAX];
 
     /**
      * Decodes a message into this object.
@@ -74,21 +58,7 @@ public final class JoinMessage {
         final int end = LENGTH + 4 * (procEntries + failedEntries);
         lastFailed = failedEntries == 0 ? 0 : frame.getInt(end - 4);
         capabilities = ExtensionEnvelope.capabilities(frame, end);
-        final int times = end + ExtensionEnvelope.CAPABILITIES_LENGTH;
-        hasTimestamp = capabilities != 0 && frame.length() >= times + Short.BYTES * (1 + procEntries);
-        if (hasTimestamp) {
-            timestampMs = (short) frame.getShort(times);
-            for (int i = 0; i < procEntries; i++) {
-                transitsMs[i] = (short) frame.getShort(times + Short.BYTES * (1 + i));
-            }
-        }
         return true;
-    }
-
-    /** Returns the transit time that the sender reports for a node, or {@link #NO_TRANSIT}. */
-    public short transitMs(final int nodeId) {
-        final int index = hasTimestamp ? proc.indexOf(nodeId) : -1;
-        return index < 0 ? NO_TRANSIT : transitsMs[index];
     }
 
     /** Returns true if the sender has failed itself: it keeps running, but will form a ring of its own. */
@@ -110,29 +80,5 @@ public final class JoinMessage {
         frame.putInt(21, failed.size());
         frame.putLong(25, ringSeq);
         return failed.write(frame, proc.write(frame, LENGTH));
-    }
-
-    /**
-     * Appends the envelope to an encoded message, unless there are no capabilities.
-     *
-     * @param transitMs returns the transit time for a node of {@code proc}
-     * @return the new length of the frame
-     */
-    public static int appendEnvelope(
-            final Frame frame,
-            final int length,
-            final int capabilities,
-            final NodeSet proc,
-            final short timestampMs,
-            final IntUnaryOperator transitMs) {
-        if (capabilities == 0) {
-            return length;
-        }
-        final int times = ExtensionEnvelope.appendCapabilities(frame, length, capabilities);
-        frame.putShort(times, timestampMs);
-        for (int i = 0; i < proc.size(); i++) {
-            frame.putShort(times + Short.BYTES * (1 + i), transitMs.applyAsInt(proc.get(i)));
-        }
-        return times + Short.BYTES * (1 + proc.size());
     }
 }

@@ -109,7 +109,7 @@ public record LinkStateAdvertisement(int origin, int incarnation, int sequence, 
     }
 
     /** Returns the index of a node's entry in {@link #links}, or -1 if it has none. */
-    public int indexOf(final int nodeId) {
+    private int indexOf(final int nodeId) {
         final int found = Arrays.binarySearch(links, link(nodeId, 0));
         final int index = found < 0 ? -found - 1 : found;
         return index < links.length && nodeId(links[index]) == nodeId ? index : -1;
@@ -128,19 +128,6 @@ public record LinkStateAdvertisement(int origin, int incarnation, int sequence, 
             }
         }
         return false;
-    }
-
-    /** Returns true if the origin hears any node, and rates all that it hears as {@code CLEAN}. */
-    public boolean isClean() {
-        boolean hearsAny = false;
-        for (final long link : links) {
-            final PeerStatus status = STATUSES[(int) link & STATUS];
-            if (status != PeerStatus.SILENT && status != PeerStatus.CLEAN) {
-                return false;
-            }
-            hearsAny |= status == PeerStatus.CLEAN;
-        }
-        return hearsAny;
     }
 
     public PeerStatus status(final int nodeId) {

@@ -102,22 +102,6 @@ public final class KnetPeer {
         return linksUp() > 0;
     }
 
-    /**
-     * Returns the round-trip time of the fastest link in use, or of any link while none is up, in nanoseconds. It is 0 if
-     * none of them has replied within two ping timeouts, by default the token timeout.
-     */
-    public long roundTripNs(final long nowNs) {
-        long leastNs = Long.MAX_VALUE;
-        for (final PeerLink link : links) {
-            if (link != null
-                    && (link.inUse || selectedCount == 0)
-                    && link.rtt.hasSampleSince(nowNs - 2 * link.health.timeoutNs())) {
-                leastNs = Math.min(leastNs, link.rtt.standingNs());
-            }
-        }
-        return leastNs == Long.MAX_VALUE ? 0 : leastNs;
-    }
-
     private boolean hasLink(final LinkHealth.State state) {
         for (final PeerLink link : links) {
             if (link != null && link.health.state() == state) {

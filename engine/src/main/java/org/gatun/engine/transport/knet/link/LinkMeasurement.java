@@ -9,22 +9,15 @@ import org.gatun.engine.transport.knet.frame.KnetFrame;
  *
  * <p>While no link has answered any of the last three rounds, the next waits for the {@link RetransmitTimer}, so the
  * pings cannot fill a queue. The rounds are at least one slot of the {@link ControlBudget} apart for each peer in the
- * nodelist, so a node also receives no more pings than that budget allows. While all links have a longer queueing delay
- * than a slot, the least of them takes its place. A round that is late on all links shows a queue that no choice of
- * link avoids, and ends the measurement.
- *
- * <p>On a slow port the pings delay the heartbeat and the token, which would start the next measurement. A pause therefore
- * follows each one: 40 times the queueing delay that its rounds had on all links, for each peer, and at most 5 s. The
- * length of a path does not count, so there is no pause on an idle network.
+ * nodelist, so a node also receives no more pings than that budget allows.
  *
  * <pre>
  *  state     event                                                     next state
- *  IDLE      {@link #start}, after the pause                           SENDING
+ *  IDLE      {@link #start}                                            SENDING
  *  SENDING   the healthy links answered the first 8 rounds in time,    IDLE, without a rating
  *            and the measurement need not be complete
  *  SENDING   one healthy link is already bad and another is clean,     IDLE, and the links are rated
  *            and the measurement need not be complete
- *  SENDING   one round was answered late, and in time on no link       IDLE, without a rating
  *  SENDING   32 rounds sent                                            DRAINING
  *  DRAINING  every ping answered, or the retransmission timeout over   IDLE, and the links are rated
  * </pre>
@@ -51,12 +44,6 @@ final class LinkMeasurement {
     /** The unanswered rounds after which the next one waits for a timeout, as kPacketThreshold of RFC 9002. */
     private static final int WINDOW = 3;
 
-    /** A ping and its pong then occupy a port for about a twentieth of the time. */
-    private static final int PAUSE_FACTOR = 40;
-
-    /** A link that degrades during a pause stays in use for this long at most before it is measured. */
-    private static final long MAX_PAUSE_NS = LinkQualityMonitor.RECHECK_NS;
-
     /** The peer's links by number, with {@code null} for those that are not measured. */
     private final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
 
@@ -74,18 +61,14 @@ final class LinkMeasurement {
     private long drainEndNs;
 
     /**
-     * Starts to measure the links that are up, unless a measurement is running or its pause has not ended.
+     * Starts to measure the links that are up, unless a measurement is running.
      *
      * @param candidates the peer's links by number
      * @param mustComplete whether to send all rounds even if the healthy links pass the first ones
-     * @param peerCount the number of this node's peers
      */
-    void start(final PeerLink[] candidates, final boolean mustComplete, final int peerCount, final long nowNs) {
+    void start(final PeerLink[] candidates, final boolean mustComplete, final long nowNs) {
         if (state != State.IDLE) {
             complete |= mustComplete;
-            return;
-        }
-        if (rounds > 0 && nowNs - sentNs[rounds - 1] < pauseNs(peerCount)) {
             return;
         }
         linkCount = 0;
@@ -100,16 +83,6 @@ final class LinkMeasurement {
         complete = mustComplete;
         rounds = 0;
         nextNs = nowNs;
-    }
-
-    /** Returns the pause after the last measurement. */
-    private long pauseNs(final int peerCount) {
-        long queuedNs = 0;
-        for (int round = 0; round < rounds; round++) {
-            final long delayNs = leastDelayNs(round);
-            queuedNs += delayNs == LinkSample.UNANSWERED ? 0 : delayNs;
-        }
-        return Math.min(MAX_PAUSE_NS, queuedNs * peerCount * PAUSE_FACTOR);
     }
 
     boolean includes(final PeerLink link) {
@@ -146,9 +119,6 @@ final class LinkMeasurement {
             state = State.IDLE;
             return Action.RATE;
         }
-        if (rounds > 0 && (nowNs - sentNs[rounds - 1]) / peerCount < queueingDelayNs()) {
-            return Action.NONE;
-        }
         if (rounds - answeredRounds() < WINDOW) {
             timer.reset();
         }
@@ -164,15 +134,6 @@ final class LinkMeasurement {
             drainEndNs = nowNs + longestTimeoutNs();
         }
         return Action.SEND;
-    }
-
-    /** Returns the least queueing delay that the latest pong of any link has shown. */
-    private long queueingDelayNs() {
-        long leastNs = Long.MAX_VALUE;
-        for (final PeerLink link : links) {
-            leastNs = link == null ? leastNs : Math.min(leastNs, link.rtt.latestNs() - link.quality.minRttNs());
-        }
-        return leastNs;
     }
 
     /** Returns the number of rounds up to the last one that any link has answered. */
@@ -196,23 +157,9 @@ final class LinkMeasurement {
                 if (sentNs[round] == pingNs) {
                     link.quality.onRtt(nowNs - pingNs, nowNs);
                     link.quality.sample.add(round, nowNs - pingNs, count);
-                    if (state == State.SENDING && isLateOnAllLinks(round, nowNs)) {
-                        state = State.IDLE;
-                    }
                 }
             }
         }
-    }
-
-    /** A ping that is overdue counts as late, or a dead link would hide the congestion of the others. */
-    private boolean isLateOnAllLinks(final int round, final long nowNs) {
-        for (final PeerLink link : links) {
-            if (link != null
-                    && Math.min(link.quality.sample.rttNs(round), nowNs - sentNs[round]) <= link.quality.rttLimitNs()) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /**

@@ -22,7 +22,7 @@ public final class LinkQualityMonitor {
     /** Limits the cost of spurious hints. In a large cluster the interval is twice the time that a screening takes. */
     private static final long HINT_INTERVAL_NS = 400_000_000L;
 
-    static final long RECHECK_NS = 5_000_000_000L;
+    private static final long RECHECK_NS = 5_000_000_000L;
 
     private final LinkTable table;
     private final ControlFrameSender control;
@@ -64,7 +64,7 @@ public final class LinkQualityMonitor {
 
     private void suspect(final PeerLink link, final long nowNs) {
         if (link.health.state() == LinkHealth.State.UP && !link.quality.isDegraded()) {
-            link.peer.measurement.start(link.peer.links, false, table.peers().length, nowNs);
+            link.peer.measurement.start(link.peer.links, false, nowNs);
             nextNs = Math.min(nextNs, link.peer.measurement.nextDeadlineNs());
         }
     }
@@ -90,9 +90,9 @@ public final class LinkQualityMonitor {
         nextNs = hinted ? nextHintNs : Long.MAX_VALUE;
         for (final KnetPeer peer : table.peers()) {
             if (recheck && hasDegradedLink(peer, true)) {
-                peer.measurement.start(peer.links, true, table.peers().length, nowNs);
+                peer.measurement.start(peer.links, true, nowNs);
             } else if (hint && peer.linksUp() > 1) {
-                peer.measurement.start(peer.links, false, table.peers().length, nowNs);
+                peer.measurement.start(peer.links, false, nowNs);
             }
             advance(peer, nowNs);
             anyDegraded |= hasDegradedLink(peer, false);

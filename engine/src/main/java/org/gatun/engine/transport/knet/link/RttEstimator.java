@@ -9,12 +9,6 @@ public final class RttEstimator {
     static final long MIN_MARGIN_NS = 50_000_000L;
 
     private long lastSentNs = Long.MIN_VALUE;
-    private long latestNs;
-    /** Replies that arrive before this time belong to the same burst as the latest. */
-    private long burstEndNs = Long.MIN_VALUE;
-    /** The last round-trip time before that burst. */
-    private long beforeBurstNs;
-
     private long smoothedNs;
     private long variationNs;
 
@@ -31,35 +25,12 @@ public final class RttEstimator {
             variationNs += (Math.abs(smoothedNs - rttNs) - variationNs) / 4;
             smoothedNs += (rttNs - smoothedNs) / 8;
         }
-        if (nowNs >= burstEndNs) {
-            burstEndNs = nowNs + MIN_MARGIN_NS;
-            beforeBurstNs = latestNs;
-        }
-        latestNs = rttNs;
         lastSentNs = sentNs;
-    }
-
-    /** Returns the latest round-trip time in nanoseconds, or 0 if there is none. */
-    long latestNs() {
-        return latestNs;
     }
 
     /** Returns the smoothed round-trip time in nanoseconds, or 0 if there is none. */
     public long smoothedNs() {
         return smoothedNs;
-    }
-
-    /**
-     * Returns the shorter round-trip time of the last two bursts of replies, in nanoseconds. It shows a standing queue
-     * sooner than the smoothed time, and ignores a pause, after which all late replies arrive together.
-     */
-    long standingNs() {
-        return Math.min(beforeBurstNs, latestNs);
-    }
-
-    /** Returns whether a reply has arrived after the given time. */
-    boolean hasSampleSince(final long timeNs) {
-        return lastSentNs + latestNs > timeNs;
     }
 
     boolean hasSample() {

@@ -71,24 +71,6 @@ final class CodecTest {
         assertTrue(leaves);
     }
 
-    @Test
-    void shouldIgnoreTheTimestampsOfAJoinUnlessTheyAreComplete() {
-        final NodeSet proc = new NodeSet();
-        proc.add(7);
-        proc.add(3);
-        final Frame out = new Frame(MemorySegment.ofArray(new byte[JoinMessage.LENGTH_MAX]));
-        final int end = JoinMessage.encode(out, false, 7, 4, proc, new NodeSet());
-        final int length = JoinMessage.appendEnvelope(out, end, 1, proc, (short) -2, nodeId -> -10 * nodeId);
-        final JoinMessage join = new JoinMessage();
-        assertTrue(join.decode(new Frame().wrap(out.segment(), 0, length)));
-        assertEquals(-2, join.timestampMs);
-        assertEquals(-30, join.transitMs(3));
-        assertEquals(JoinMessage.NO_TRANSIT, join.transitMs(5));
-        assertTrue(join.decode(new Frame().wrap(out.segment(), 0, length - 1)));
-        assertEquals(1, join.capabilities);
-        assertEquals(JoinMessage.NO_TRANSIT, join.transitMs(3));
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldEncodeAsDecodedWhenMergeDetect(final boolean bigEndian) {
