@@ -1,8 +1,9 @@
 /*
  * Early exclusion in a ring of N Gatun nodes, in discrete time. T is the token timeout, C the consensus timeout.
  *
- * Rules: an exit notice excludes its node at once. Any other member is excluded no earlier than T + C after the
- * excluding node's last token, even if a notice or a join began the gather early.
+ * Rules: an exit notice excludes its node at once if a quorum remains, as it does after any one exit here. Any other
+ * member is excluded no earlier than T + C after the excluding node's last token, even if a notice or a join began the
+ * gather early.
  *
  * Checked:
  *   - no running member is excluded earlier than T + C after a survivor's last token;

@@ -362,6 +362,17 @@ final class SafetyTest {
         assertNull(SafetyScenario.of(SafetyScenario.planOf(seed)).run().failure());
     }
 
+    /** Node 1 has three of five votes. Its engine is killed, and restarts after two seconds. */
+    @Test
+    void shouldKeepTheQuorumWhileTheNodeWithMostVotesRestarts() {
+        final ClusterPlan plan = threeNodes(1, 1, true, true);
+        plan.votes = List.of(3, 1, 1);
+        final SafetyHistory history = checkedHistory(
+                play(plan, List.of(Fault.ofNode(FaultKind.KILL, 1, 0).during(0, 2000))));
+        assertTrue(
+                history.quorums.stream().allMatch(quorum -> quorum.quorate() || quorum.node() == 1), history::toString);
+    }
+
     /** Shows that the forgeries are well-formed and are rejected only because the attacker has no key. */
     @Test
     void shouldLetForgerChangeMembershipOnlyWithoutEncryption() {

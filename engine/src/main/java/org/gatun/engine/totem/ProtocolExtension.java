@@ -14,7 +14,7 @@ public enum ProtocolExtension {
     SAFE_DELIVERY(0),
     /** Nodes exchange link state and choose the next ring from it. */
     LINK_STATE(10),
-    /** A member is excluded as soon as its {@link ExitNotice} arrives. Requires {@link #LINK_STATE}. */
+    /** An {@link ExitNotice} excludes its member at once if a quorum remains. Requires {@link #LINK_STATE}. */
     EXIT_NOTICE(3),
     /**
      * Tokens and commit tokens are retransmitted after about one rotation. The receiver ignores a duplicate entirely,

@@ -532,10 +532,11 @@ public final class SafetyChecker {
         };
     }
 
-    /** All survivors of a kill report the ring without the killed node within {@link #FAILOVER_MS}. */
+    /** Survivors that are quorate by themselves report the ring without a killed node within {@link #FAILOVER_MS}. */
     private void checkFailover(final Fault fault) {
         if (fault.kind() != FaultKind.KILL
                 || !cluster.fastFailover()
+                || !cluster.twoNode() && 2 * votes(alive) <= votes(nodes) + (cluster.device() ? 1 : 0)
                 || fault.endMs() - fault.startMs() < FAILOVER_MS) {
             return;
         }

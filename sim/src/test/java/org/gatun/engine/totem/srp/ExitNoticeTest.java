@@ -13,13 +13,17 @@ import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.DaemonJvmExtension;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.QuorumRule;
+import org.gatun.engine.totem.srp.FencingDeadlineTest.Majority;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,6 +31,107 @@ final class ExitNoticeTest {
     private static void notify(final ScriptedRing cluster, final ExitNotice notice, final int... receivers) {
         for (final int id : receivers) {
             cluster.node(id).inject(notice.text().getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
+    private static void exit(final ScriptedRing cluster, final int nodeId, final int... receivers) {
+        cluster.node(nodeId).kill();
+        notify(cluster, cluster.node(nodeId).exitNotice, receivers);
+    }
+
+    private static ScriptedRing quorateRing(final int nodes, final QuorumRule rule) {
+        final ScriptedRing cluster = ring(nodes);
+        cluster.nodes.forEach(node -> node.ring.updateQuorumRule(rule));
+        return cluster;
+    }
+
+    private static void assertNextView(final ScriptedRing cluster, final int withinMs, final Integer... members) {
+        cluster.runUntil("a view", withinMs, all -> !all.node(1).views.isEmpty());
+        assertEquals(List.of(members), cluster.node(1).views.removeFirst().members());
+    }
+
+    /** The third node is down. The last two restarts follow the start of the probes. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10, 40, 85})
+    void shouldWaitForTheRestartOfAMemberThatTheQuorumNeeds(final int percentOfTimeout) {
+        try (ScriptedRing cluster = quorateRing(2, new Majority(3, 0))) {
+            exit(cluster, 2, 1);
+            cluster.run(timeoutMs(cluster) * percentOfTimeout / 100);
+            cluster.node(2).start();
+            assertNextView(cluster, 100, 1, 2);
+        }
+    }
+
+    @Test
+    void shouldExcludeAMemberThatTheQuorumNeedsAtTheTimeouts() {
+        try (ScriptedRing cluster = quorateRing(2, new Majority(3, 0))) {
+            cluster.node(2).send(1);
+            cluster.run(5);
+            exit(cluster, 2, 1);
+            cluster.run(timeoutMs(cluster) - 10);
+            assertEquals(List.of(), cluster.node(1).views);
+            assertNextView(cluster, 20, 1);
+        }
+    }
+
+    @Test
+    void shouldNumberNoMessageWhileItWaitsForAnExitedMember() {
+        try (ScriptedRing cluster = quorateRing(2, new Majority(3, 0))) {
+            final int from = cluster.wire.size();
+            exit(cluster, 2, 1);
+            cluster.node(1).send(7);
+            cluster.run(1000);
+            assertEquals(List.of(), cluster.sent(from, TotemHeader.MCAST));
+            cluster.node(2).start();
+            cluster.runUntil("the message", 100, all -> all.node(2).events.contains("1:7"));
+        }
+    }
+
+    /** The second exit comes during the gather, the commit and the recovery that the first has started. */
+    @ParameterizedTest
+    @EnumSource(names = {"GATHER", "COMMIT", "RECOVERY"})
+    void shouldWaitAfterASecondExitUntilOneOfTheTwoHasRestarted(final RingState state) {
+        try (ScriptedRing cluster = quorateRing(3, new Majority(3, 0))) {
+            exit(cluster, 3, 1);
+            cluster.runUntil("the state", 200, all -> all.node(1).ring.state() == state);
+            exit(cluster, 2, 1);
+            cluster.run(1000);
+            cluster.node(2).start();
+            assertNextView(cluster, 1000, 1, 2);
+        }
+    }
+
+    /** Either exit alone would leave a quorum. Each survivor gets one notice, and learns of the other from probes. */
+    @Test
+    void shouldNotLoseTheQuorumToAnExitThatOnlyProbesReport() {
+        try (ScriptedRing cluster = quorateRing(4, new Majority(5, 0))) {
+            exit(cluster, 3, 1);
+            exit(cluster, 4, 2);
+            cluster.run(timeoutMs(cluster) / 2);
+            cluster.node(3).start();
+            assertNextView(cluster, 1000, 1, 2, 3);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true", "4, false"})
+    void shouldExcludeAtOnceOnlyIfTheSurvivorsNeedNoQuorumDevice(final int members, final boolean waits) {
+        try (ScriptedRing cluster = quorateRing(members, new Majority(members, 1))) {
+            exit(cluster, 2, 1);
+            cluster.run(1000);
+            assertEquals(waits, cluster.node(1).views.isEmpty());
+        }
+    }
+
+    /** Node 2 misses the leave. The notice that follows a leave does not turn it into a crash. */
+    @Test
+    void shouldGiveUpTheQuorumAtOnceAfterALeave() {
+        try (ScriptedRing cluster = quorateRing(3, new Majority(5, 0))) {
+            cluster.loss = hop -> hop.from() == 3 && hop.to().id == 2;
+            cluster.node(3).leave();
+            cluster.run(1);
+            notify(cluster, cluster.node(3).exitNotice, 1, 2);
+            assertNextView(cluster, 200, 1, 2);
         }
     }
 

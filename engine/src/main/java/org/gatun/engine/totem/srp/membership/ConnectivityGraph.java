@@ -1,7 +1,8 @@
 package org.gatun.engine.totem.srp.membership;
 
-import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.DEPARTED;
+import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.EXITED;
 import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.GATHERING;
+import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.LEFT;
 import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.LOSS_TIMEOUT;
 import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.MEMBER;
 import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.SILENCE_TIMEOUT;
@@ -263,9 +264,16 @@ final class ConnectivityGraph {
                     && hasTimedOutLink(me, nextRings.cliques.get(otherRank));
         }
         final BitSet clique = nextRings.cliques.get(myRank);
-        return clique.stream().anyMatch(mate -> reports(mate, other, DEPARTED))
+        return clique.stream().anyMatch(mate -> reports(mate, other, LEFT))
                 || hasTimedOutAtAll(other, clique)
                 || !isInSameRing && hasTimedOutLink(other, clique);
+    }
+
+    /** Returns true if a candidate is outside this node's next ring, and a node of that ring has its exit notice. */
+    boolean hasExited(final int candidate) {
+        final int other = nodes.indexOf(candidate);
+        final BitSet clique = nextRings.cliques.get(nextRings.rankOf(me));
+        return !clique.get(other) && clique.stream().anyMatch(mate -> reports(mate, other, EXITED));
     }
 
     /**

@@ -202,7 +202,7 @@ public final class JoinHandler {
      */
     private void processByLinkState(final int from, final long nowNs) {
         if (join.leave || join.withdraws()) {
-            if (from != ring.myId && procList.contains(from) && detector.onDeparture(from)) {
+            if (from != ring.myId && procList.contains(from) && detector.onLeave(from)) {
                 if (!join.leave) {
                     linkState.onWithdrawal(nowNs);
                 }
@@ -210,13 +210,13 @@ public final class JoinHandler {
             }
             return;
         }
-        detector.onJoin(from);
+        detector.onRunning(from);
         membership.applyExclusions(GatherReason.MERGE_DURING_JOIN, nowNs);
         if (failedList.contains(from)) {
             return;
         }
         if (from != ring.myId) {
-            linkState.onJoin(join.failed, nowNs);
+            linkState.onJoin(join.failed, failedList, nowNs);
         }
         if (procList.merge(join.proc)) {
             linkState.onGatherGrown(nowNs);

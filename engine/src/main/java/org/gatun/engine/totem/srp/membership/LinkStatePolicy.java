@@ -20,7 +20,8 @@ import org.gatun.engine.totem.srp.wire.PeerStatus;
  *
  * <p>A node of the gather is excluded while one of these holds:
  * <ol>
- * <li>It has left or exited.
+ * <li>It has left or withdrawn.
+ * <li>It has exited, and the nodes that remain are quorate by themselves; see {@link #exclude}.
  * <li>It belongs in another clique, and a timeout has expired; see {@link ConnectivityGraph#isSeparated}.
  * <li>It is a member, has installed a later ring without this node, and is not about to merge again.
  * <li>It is not a member, does not belong in the next ring, and the gather has waited a consensus timeout for it, or
@@ -42,6 +43,10 @@ final class LinkStatePolicy {
     private final FencingDeadline deadline;
     private final NodeSet candidates = new NodeSet();
     private final NodeSet excluded = new NodeSet();
+    /** The candidates that have exited according to the probes. */
+    private final NodeSet reportedExits = new NodeSet();
+
+    private final NodeSet survivors = new NodeSet();
     /** The nodes that any peer's join has excluded since the last ring was installed. */
     private final NodeSet excludedByPeers = new NodeSet();
     /** The current connectivity graph, or null while this node is not probing. */
@@ -138,11 +143,11 @@ final class LinkStatePolicy {
         gatherGrewNs = nowNs;
     }
 
-    /** Called with the failed list of a peer's join. Only probes can tell this node of a departure that it has missed. */
-    void onJoin(final NodeSet failed, final long nowNs) {
+    /** Called with the failed lists of a peer and of this node. Only probes can report a departure that it has missed. */
+    void onJoin(final NodeSet failed, final NodeSet ownFailed, final long nowNs) {
         excludedByPeers.merge(failed);
         for (int i = 0; i < failed.size(); i++) {
-            if (!detector.departed().contains(failed.get(i))
+            if (!ownFailed.contains(failed.get(i))
                     && detector.sinceJoinNs(failed.get(i), nowNs) > nowNs - gatherGrewNs) {
                 probesDueNs = nowNs;
                 tickWithin(ring.parameters().join() * NANOS_PER_MS, nowNs);
@@ -160,6 +165,7 @@ final class LinkStatePolicy {
         candidates.clear();
         excludedByPeers.clear();
         excluded.clear();
+        reportedExits.clear();
         graph = null;
         tickWithin(0, nowNs);
     }
@@ -216,7 +222,7 @@ final class LinkStatePolicy {
                     detector.onCandidate(known.get(i), nowNs);
                 }
             }
-            candidates.setDifference(known, detector.departed());
+            candidates.setDifference(known, detector.left());
             final List<LinkStateAdvertisement> recent = prober.probe(known, nowNs);
             if (graph == null || !graph.isCurrent(ring.parameters(), candidates, recent)) {
                 graph = new ConnectivityGraph(ring.parameters(), candidates, recent);
@@ -230,6 +236,7 @@ final class LinkStatePolicy {
         } else {
             graph = null;
             excluded.clear();
+            reportedExits.clear();
             if (isGathering) {
                 tickWithin(probesDueNs - nowNs, nowNs);
             } else if (ring.members().size() == 1) {
@@ -243,6 +250,7 @@ final class LinkStatePolicy {
 
     private void evaluate(final long nowNs) {
         excluded.clear();
+        reportedExits.clear();
         final boolean hasWaited = nowNs - gatherGrewNs >= detector.consensusNs();
         // A node that returns from a pause needs a few probes before the others admit it again. It waits for that
         // only if it might be quorate alone. A recovery shows that the merge is under way, even if the probes are slow.
@@ -263,6 +271,8 @@ final class LinkStatePolicy {
                     || ring.state() != RingState.OPERATIONAL
                             && graph.isSeparated(nodeId, detector.hasTimeoutElapsed(nowNs))) {
                 excluded.add(nodeId);
+            } else if (graph.hasExited(nodeId)) {
+                reportedExits.add(nodeId);
             }
         }
         if (excluded.intersects(ring.members())) {
@@ -316,11 +326,21 @@ final class LinkStatePolicy {
         return heard.length < ring.newMembers().size() && p.isMajority(p.votesOf(heard));
     }
 
-    /** Sets {@code failed} to those of the known nodes that are excluded now. */
+    /**
+     * Sets {@code failed} to those of the known nodes that are excluded now. Nodes that have exited are excluded only if
+     * the others keep their quorum without them and without a quorum device, whose vote is not certain. Otherwise they time
+     * out like silent nodes, as in C corosync, and so can restart without any loss of quorum.
+     */
     void exclude(final NodeSet known, final NodeSet failed) {
         failed.set(excluded);
-        failed.merge(detector.departed());
+        failed.merge(detector.left());
         failed.retain(known);
+        survivors.setDifference(known, failed);
+        survivors.setDifference(survivors, detector.departed());
+        survivors.setDifference(survivors, reportedExits);
+        if (survivors.size() + failed.size() < known.size() && ring.keepsQuorum(survivors)) {
+            failed.setDifference(known, survivors);
+        }
     }
 
     /**

@@ -1,7 +1,8 @@
 package org.gatun.engine.totem.srp.membership;
 
-import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.DEPARTED;
+import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.EXITED;
 import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.GATHERING;
+import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.LEFT;
 import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.LOSS_TIMEOUT;
 import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.MEMBER;
 import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.SILENCE_TIMEOUT;
@@ -213,17 +214,18 @@ final class LinkStateProber {
     }
 
     /**
-     * Returns the timeout flags to advertise for a node. Timeouts run only for nodes in a gather. Those that ended the
+     * Returns the departure and timeout flags for a node. Timeouts run only for nodes in a gather. Those that ended the
      * last ring are repeated for a while.
      */
     private int timeouts(final int nodeId, final NodeSet known, final long nowNs) {
-        if (detector.departed().contains(nodeId)) {
-            return DEPARTED;
+        if (detector.left().contains(nodeId)) {
+            return LEFT;
         }
         if ((ring.state() == RingState.OPERATIONAL || !known.contains(nodeId)) && !evicted.contains(nodeId)) {
             return 0;
         }
-        return (detector.untilSilenceTimeoutNs(nodeId, nowNs) <= 0 ? SILENCE_TIMEOUT : 0)
+        return (detector.departed().contains(nodeId) ? EXITED : 0)
+                | (detector.untilSilenceTimeoutNs(nodeId, nowNs) <= 0 ? SILENCE_TIMEOUT : 0)
                 | (detector.untilLossTimeoutNs(nodeId, nowNs) <= 0 ? LOSS_TIMEOUT : 0);
     }
 

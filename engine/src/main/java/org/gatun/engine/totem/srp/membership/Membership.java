@@ -333,13 +333,16 @@ public final class Membership {
     }
 
     /**
-     * Excludes the member whose published hash matches this exit notice. Any other notice is forged, replayed or late.
+     * Ends the ring of the member whose published hash matches this exit notice. Any other notice is forged, replayed or
+     * late. The ring ends even if the member is not excluded yet, so that no node numbers messages that no quorum holds.
      */
     public void onExitNotice(final byte[] noticeHash, final long nowNs) {
         final int nodeId = detector.takeCommitment(noticeHash);
-        if (nodeId != 0 && nodeId != ring.myId && usesLinkState() && detector.onDeparture(nodeId)) {
+        if (nodeId != 0 && nodeId != ring.myId && usesLinkState() && detector.onExit(nodeId)) {
             ring.trace.memberExited(nodeId);
-            applyExclusions(GatherReason.MEMBER_EXITED, nowNs);
+            if (!applyExclusions(GatherReason.MEMBER_EXITED, nowNs) && ring.newMembers().contains(nodeId)) {
+                enterGather(GatherReason.MEMBER_EXITED, nowNs);
+            }
         }
     }
 
@@ -369,16 +372,22 @@ public final class Membership {
         }
     }
 
-    /** Gathers again if the policy now excludes other nodes. A recovery continues unless it loses a member. */
-    void applyExclusions(final GatherReason reason, final long nowNs) {
+    /**
+     * Gathers again if the policy now excludes other nodes. A recovery continues unless it loses a member.
+     *
+     * @return true if this node has entered gather
+     */
+    boolean applyExclusions(final GatherReason reason, final long nowNs) {
         linkState.exclude(procList, excluded);
-        if (!excluded.isEqualTo(failedList)
-                && (ring.state() != RingState.RECOVERY || excluded.intersects(ring.newMembers()))) {
-            failedList.set(excluded);
-            linkState.onExclusionsChanged(nowNs);
-            enterGather(reason, nowNs);
-            deadline.onProposal(proposal.candidates(), nowNs);
+        if (excluded.isEqualTo(failedList)
+                || ring.state() == RingState.RECOVERY && !excluded.intersects(ring.newMembers())) {
+            return false;
         }
+        failedList.set(excluded);
+        linkState.onExclusionsChanged(nowNs);
+        enterGather(reason, nowNs);
+        deadline.onProposal(proposal.candidates(), nowNs);
+        return true;
     }
 
     public void onForeignMcast(final int systemFrom, final long nowNs) {

@@ -80,6 +80,8 @@ public final class FailureDetector {
     private final RingContext ring;
     private final Map<Integer, Peer> peers = new TreeMap<>();
     private final NodeSet departed = new NodeSet();
+    /** Those of {@link #departed} that have left or withdrawn. The others have exited. */
+    private final NodeSet left = new NodeSet();
     /** The members of the last complete commit token, whose ring may have been installed. */
     private final NodeSet committed = new NodeSet();
     /** Their exit notice commitments, in the same order. A used commitment is zeroed. */
@@ -168,7 +170,7 @@ public final class FailureDetector {
         }
         if (probe.incarnation() != peer.incarnation) {
             // A node that has restarted into a ring without this one sends probes, but no join.
-            departed.remove(probe.origin());
+            onRunning(probe.origin());
         }
         final PeerStatus before = status(peer, nowNs);
         final int distance = probe.sequence() - peer.sequence;
@@ -320,21 +322,29 @@ public final class FailureDetector {
         return 0;
     }
 
-    /**
-     * Records a leave message, a withdrawal or a valid exit notice.
-     *
-     * @return true if the node had not departed before
-     */
-    public boolean onDeparture(final int nodeId) {
+    /** Records a leave message or a withdrawal, and returns true unless the node has sent one before. */
+    public boolean onLeave(final int nodeId) {
+        departed.add(nodeId);
+        return left.add(nodeId);
+    }
+
+    /** Records a valid exit notice, and returns true if the node had not departed before. */
+    public boolean onExit(final int nodeId) {
         return departed.add(nodeId);
     }
 
-    /** Records a join: a node that had departed runs again. */
-    public void onJoin(final int nodeId) {
+    /** Records that a node runs again, if it had departed. */
+    public void onRunning(final int nodeId) {
         departed.remove(nodeId);
+        left.remove(nodeId);
     }
 
-    /** Returns the nodes that have left or exited since the last ring; read-only. */
+    /** Returns the nodes that have left or withdrawn since the last ring; read-only. */
+    public NodeSet left() {
+        return left;
+    }
+
+    /** Returns the nodes that have left, withdrawn or exited since the last ring; read-only. */
     public NodeSet departed() {
         return departed;
     }
@@ -355,6 +365,7 @@ public final class FailureDetector {
     /** Called when a ring has been installed. */
     public void onInstall() {
         departed.clear();
+        left.clear();
     }
 
     /** Adds the peers that are not {@code SILENT} to a set. */

@@ -12,14 +12,15 @@ import java.util.stream.IntStream;
  *       8     4  sequence     u32   +1 for each probe of the origin
  *      12     8  ring_seq     u64   sequence of the last ring that the origin installed
  *      20     2  entries      u16   n, 0..384
- *      22   5*n  links              u32 node id, u8 flags
+ *      22   6*n  links              u32 node id, u16 flags
  *
  *  flags  0x07  the {@link PeerStatus} of that node at the origin
  *         0x08  the silence timeout has expired
  *         0x10  the loss timeout has expired
  *         0x20  that node is a member of the origin's ring
- *         0x40  that node has left or exited
+ *         0x40  that node has left or withdrawn
  *         0x80  that node is a member, but the ring has broken: the origin is not operational
+ *        0x100  the origin has received the exit notice of that node
  * </pre>
  *
  * @param links one {@link #link} for each node; a node without one is {@code SILENT}. The record takes ownership of
@@ -30,13 +31,14 @@ public record LinkStateAdvertisement(int origin, int incarnation, int sequence, 
     public static final int SILENCE_TIMEOUT = 0x08;
     public static final int LOSS_TIMEOUT = 0x10;
     public static final int MEMBER = 0x20;
-    public static final int DEPARTED = 0x40;
+    public static final int LEFT = 0x40;
     public static final int GATHERING = 0x80;
+    public static final int EXITED = 0x100;
 
     private static final int STATUS = 0x07;
     private static final PeerStatus[] STATUSES = PeerStatus.values();
     private static final int HEADER_LENGTH = 22;
-    private static final int ENTRY_LENGTH = 5;
+    private static final int ENTRY_LENGTH = 6;
 
     public static final int LENGTH_MAX = HEADER_LENGTH + ENTRY_LENGTH * NodeSet.MAX;
 
@@ -46,11 +48,11 @@ public record LinkStateAdvertisement(int origin, int incarnation, int sequence, 
 
     /** Returns the element of {@link #links} for a node and its flags. Elements sort by node id. */
     public static long link(final int nodeId, final int flags) {
-        return (long) nodeId << Byte.SIZE | flags;
+        return (long) nodeId << Short.SIZE | flags;
     }
 
     private static int nodeId(final long link) {
-        return (int) (link >> Byte.SIZE);
+        return (int) (link >> Short.SIZE);
     }
 
     /** Reads an advertisement at the given offset in a frame; returns null if it is malformed. */
@@ -66,7 +68,7 @@ public record LinkStateAdvertisement(int origin, int incarnation, int sequence, 
         final long[] links = new long[entries];
         for (int i = 0; i < entries; i++) {
             final int entry = at + HEADER_LENGTH + ENTRY_LENGTH * i;
-            final int flags = frame.getByte(entry + 4);
+            final int flags = frame.getShort(entry + 4);
             if ((flags & STATUS) >= STATUSES.length) {
                 return null;
             }
@@ -92,7 +94,7 @@ public record LinkStateAdvertisement(int origin, int incarnation, int sequence, 
         int entry = at + HEADER_LENGTH;
         for (final long link : links) {
             frame.putInt(entry, nodeId(link));
-            frame.putByte(entry + 4, (int) link);
+            frame.putShort(entry + 4, (int) link);
             entry += ENTRY_LENGTH;
         }
         return entry;
@@ -117,7 +119,7 @@ public record LinkStateAdvertisement(int origin, int incarnation, int sequence, 
 
     private int flags(final int nodeId) {
         final int index = indexOf(nodeId);
-        return index < 0 ? 0 : (int) links[index] & 0xff;
+        return index < 0 ? 0 : (int) links[index] & 0xffff;
     }
 
     /** Returns true if the origin reports a timeout for any member of its ring. */
