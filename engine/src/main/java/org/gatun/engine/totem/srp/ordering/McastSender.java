@@ -104,7 +104,7 @@ public final class McastSender {
         this.recoveryFrames = receiveWindow.recoveryFrames;
         this.segmenter = segmenter;
         this.netMtu = ring.parameters().netMtu();
-        this.congestion = new HybridCongestionController(netMtu, ring.lossRecovery.estimator);
+        this.congestion = new CongestionController(netMtu, ring.lossRecovery.estimator);
         this.capacity = SEND_BYTES / netMtu;
         this.ordinary = new SendQueue();
         this.synchronisation = new SendQueue();

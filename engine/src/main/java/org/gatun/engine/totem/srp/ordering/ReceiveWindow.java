@@ -32,7 +32,7 @@ public final class ReceiveWindow {
     private static final int ALWAYS_STORED = 64;
 
     /** The least {@link #requestLimit}: the run of requests from which a sender recognises a tail drop. */
-    private static final int REQUESTS_MIN = HybridCongestionController.TAIL_DROP_RUN;
+    private static final int REQUESTS_MIN = CongestionController.TAIL_DROP_RUN;
 
     public final AcknowledgementTable acknowledgements;
 

@@ -17,7 +17,7 @@ class CongestionControllerTest {
     private static final int LONG = 65_000;
 
     private final RoundTripEstimator rotations = new RoundTripEstimator();
-    private final CongestionController controller = new HybridCongestionController(LONG, rotations);
+    private final CongestionController controller = new CongestionController(LONG, rotations);
     private final OrfToken token = new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX]));
     private int receiveBufferBytes = Integer.MAX_VALUE;
     private long nowNs = 1;
