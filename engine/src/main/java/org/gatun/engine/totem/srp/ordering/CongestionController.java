@@ -156,6 +156,7 @@ final class CongestionController {
      * @param rotation the rotation count, which is the same on all nodes
      * @param othersHaveBacklog whether other nodes had a backlog at their last visits
      * @param mayHaveBeenHeld whether the token may have been held since the last visit
+     * @param wasDelayed whether the token has been held, also during the last visit, or retransmitted
      */
     void beginVisit(
             final int maxMessages,
@@ -163,6 +164,7 @@ final class CongestionController {
             final int rotation,
             final boolean othersHaveBacklog,
             final boolean mayHaveBeenHeld,
+            final boolean wasDelayed,
             final long nowNs) {
         final long elapsedNs = Math.max(1, nowNs - visitNs);
         final long minNs = rotations.minNs();
@@ -174,7 +176,9 @@ final class CongestionController {
         final long stallShareNs = stalls == 0 ? 0 : stallNs / Long.SIZE;
         final double targetNs = minNs * (othersHaveBacklog ? STRETCH : STRETCH_ALONE) + stallShareNs;
         final double maxGain = !isLimited ? 1 : losses != 0 && stalls == 0 ? CAUTIOUS_GAIN : 2;
-        final int scaled = (int) (window * Math.clamp(targetNs / elapsedNs, 0.5, maxGain));
+        // A hold is no queueing delay, so an idle ring keeps the window that has passed (RFC 7661).
+        final double minGain = mayHaveBeenHeld || wasDelayed ? 1 : 0.5;
+        final int scaled = (int) (window * Math.clamp(targetNs / elapsedNs, minGain, maxGain));
         final long ceiling = plateauVisits > 0 && stalls == 0 ? plateauBytes : (long) maxMessages * frameLength;
         window = (int) Math.max((long) maxMessages * PACKET, Math.min(scaled, Math.min(receiveBufferBytes, ceiling)));
         // A sender that stays far below the minimum window adds little to a rotation, and a probe would only delay it.

@@ -82,6 +82,7 @@ public final class McastSender {
     /** The token's seq at the end of the last visit. */
     private int seqAtLastVisit;
 
+    private int delaysAtLastVisit;
     private int idleVisits;
     private int globalSeqno;
     /** The number of this node's last message, or a delivered one. */
@@ -231,6 +232,7 @@ public final class McastSender {
         sentReserved = 0;
         followsHold = mayHaveBeenHeld;
         lastSent = dependency();
+        ring.lossRecovery.estimator.onRotation(token.seq == seqAtLastVisit && token.fcc == 0);
         congestion.beginVisit(
                 ring.parameters().maxMessages(),
                 ring.network.receiveBufferBytes(),
@@ -238,7 +240,9 @@ public final class McastSender {
                         token.tokenSeq - ring.firstSeq(), ring.newMembers().size()),
                 token.backlog != pbl,
                 mayHaveBeenHeld,
+                token.delays != delaysAtLastVisit,
                 nowNs);
+        delaysAtLastVisit = token.delays;
         idleVisits = token.seq == seqAtLastVisit ? Math.min(IDLE_VISITS, idleVisits + 1) : 0;
     }
 

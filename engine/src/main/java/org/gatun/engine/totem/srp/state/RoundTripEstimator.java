@@ -18,6 +18,7 @@ public final class RoundTripEstimator {
 
     private final WindowedMin min = new WindowedMin(MIN_EPOCH);
     private final WindowedMin recentMin = new WindowedMin(FILTER_EPOCH);
+    private boolean isRingEmpty;
     private boolean hasSample;
     private long smoothedNs;
     private long variationNs;
@@ -35,8 +36,19 @@ public final class RoundTripEstimator {
         }
     }
 
+    /**
+     * Records whether the rotation that has just ended carried no message. Its sample then measures the path alone, and
+     * replaces the minimum. A parked token gives too few samples for the minimum of a shorter path to expire.
+     */
+    public void onRotation(final boolean wasEmpty) {
+        isRingEmpty = wasEmpty;
+    }
+
     /** Adds the time of a rotation in which the token was neither held nor lost. */
     public void addSample(final long rotationNs) {
+        if (isRingEmpty) {
+            resetMin();
+        }
         min.add(rotationNs);
         if (hasSample) {
             // A parked token gives few samples, so one pause of a member must not set the timeout for long. A lasting

@@ -25,7 +25,7 @@ class CongestionControllerTest {
 
     /** Begins a visit, and then samples the rotation as the ring does. */
     private void begin(final int rotation, final boolean othersHaveBacklog, final boolean held) {
-        controller.beginVisit(MAX_MESSAGES, receiveBufferBytes, rotation, othersHaveBacklog, held, nowNs);
+        controller.beginVisit(MAX_MESSAGES, receiveBufferBytes, rotation, othersHaveBacklog, held, false, nowNs);
         if (nowNs > visitNs && !held) {
             rotations.addSample(nowNs - visitNs);
         }
