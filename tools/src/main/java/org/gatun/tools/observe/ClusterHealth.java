@@ -49,6 +49,9 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
     /** Above this many consecutive gather rounds, C corosync logs that it is unable to form a cluster. */
     private static final int MAX_GATHER_ROUNDS = 3;
 
+    /** The supported envelope requires more than this many token rotations per token timeout. */
+    private static final int MIN_ROTATIONS_PER_TIMEOUT = 8;
+
     /** The states of a monitoring plugin, in the order of their exit statuses. */
     public enum Severity {
         OK,
@@ -114,6 +117,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
         assessment.checkQuorum();
         assessment.checkLinks(LinkReport.State.DOWN);
         assessment.checkLinks(LinkReport.State.DEGRADED);
+        assessment.checkRotation();
         assessment.checkRejections();
         assessment.checkQuorumSettings();
         if (state.isCryptoChangePending()) {
@@ -170,6 +174,18 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
             }
         }
 
+        void checkRotation() {
+            final long rotationMs = (long) state.number("stats.engine.median_rotation_us") / 1000;
+            final long tokenMs = (long) EngineState.number(state.settings().get("runtime.config.totem.token"));
+            if (tokenMs > 0 && MIN_ROTATIONS_PER_TIMEOUT * rotationMs >= tokenMs) {
+                add(
+                        Severity.WARNING,
+                        "rotation-slow",
+                        "a token rotation takes " + rotationMs + " ms, at least an eighth of the token timeout of "
+                                + tokenMs + " ms. Give the ring a faster or dedicated link, or raise totem.token");
+            }
+        }
+
         /** Adds one problem for each link number, whichever end of a link reports it. */
         void checkLinks(final LinkReport.State condition) {
             final Set<Integer> reachable = matrix.entries()
@@ -189,7 +205,8 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
             pairsByLink.forEach((number, pairs) -> {
                 final List<Integer> nodes =
                         pairs.stream().flatMap(List::stream).distinct().sorted().toList();
-                final String text = "link " + number + " is " + condition + " between " + describe(pairs, nodes);
+                final String text = "link " + number + " is " + condition + " between " + describe(pairs, nodes)
+                        + (condition == LinkReport.State.DEGRADED ? ". Repair it, or move other traffic off it" : "");
                 problems.add(new Problem(Severity.WARNING, "link-" + word, text, nodes));
             });
         }

@@ -72,7 +72,7 @@ class ClusterHealthTest {
         assertProblems(
                 1,
                 "WARNING: link 1 is DOWN between n1 (1) and n2 (2), n3 (3), n4 (4) and 12 more",
-                "WARNING: link 0 is DEGRADED between n1 (1) and n5 (5)");
+                "WARNING: link 0 is DEGRADED between n1 (1) and n5 (5). Repair it, or move other traffic off it");
     }
 
     private void report(final int nodeId, final String links) {
@@ -87,7 +87,7 @@ class ClusterHealthTest {
         assertProblems(
                 1,
                 "WARNING: link 1 is DOWN between n2 (2) and n3 (3)",
-                "WARNING: link 0 is DEGRADED between nodes 2<->4, 5<->6");
+                "WARNING: link 0 is DEGRADED between nodes 2<->4, 5<->6. Repair it, or move other traffic off it");
         assertEquals(
                 List.of(2, 3), ClusterHealth.of(state).problems().getFirst().nodes());
     }
@@ -177,6 +177,18 @@ class ClusterHealthTest {
                 ClusterHealth.ofFailure(new CsException("engine", error))
                         .severity()
                         .exitStatus());
+    }
+
+    @Test
+    void shouldWarnOfARotationOfAnEighthOfTheTokenTimeout() {
+        state.settings().put("runtime.config.totem.token", CmapValue.ofU32(4000));
+        set("engine.median_rotation_us", 499_999);
+        assertProblems(0);
+        set("engine.median_rotation_us", 500_000);
+        assertProblems(
+                1,
+                "WARNING: a token rotation takes 500 ms, at least an eighth of the token timeout of 4000 ms. "
+                        + "Give the ring a faster or dedicated link, or raise totem.token");
     }
 
     @Test

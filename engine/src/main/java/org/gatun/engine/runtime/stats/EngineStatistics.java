@@ -41,6 +41,7 @@ public record EngineStatistics(StatisticsMap map) {
                 "stats.engine.cycle_time",
                 () -> ConfigValue.ofString(cycles.histogram().toString()));
         map.add("stats.engine.token_rotations", () -> ConfigValue.ofString(ring.tokenRotations.toString()));
+        u64("stats.engine.median_rotation_us", () -> ring.rotationTime.medianNs() / 1000);
         map.add("stats.engine.deliveries", () -> ConfigValue.ofString(deliveries.toString()));
         u64("stats.engine.max_cycle_time_us", cycles::maxCycleTimeUs);
         u64("stats.engine.slow_cycles", cycles::slowCycles);

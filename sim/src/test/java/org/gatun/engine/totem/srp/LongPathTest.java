@@ -10,6 +10,7 @@ import java.util.List;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,5 +57,16 @@ final class LongPathTest {
         }
         assertEquals(14, latenciesMs.size());
         assertTrue(latenciesMs.stream().skip(4).allMatch(ms -> ms < 4 * rotationMs), latenciesMs::toString);
+    }
+
+    /** The token is held for most of the time, which must not count. T / 8 is 456 ms. */
+    @Test
+    void shouldReportTheRotationTimeOfAnIdleRing() {
+        formAndLengthen(600);
+        cluster.run(10_000);
+        cluster.nodes.forEach(node -> assertEquals(600_000, node.statistic("engine.median_rotation_us"), 1000));
+        cluster.latencyNs = 50_000;
+        cluster.run(10_000);
+        cluster.nodes.forEach(node -> assertEquals(0, node.statistic("engine.median_rotation_us"), 1000));
     }
 }

@@ -27,8 +27,8 @@ public final class LossRecoveryTimer {
         WAITING
     }
 
-    /** The ring's only estimate of the rotation time. This timer takes its samples. */
-    public final RoundTripEstimator estimator = new RoundTripEstimator();
+    /** The {@link RingCounters#rotationTime}. This timer takes its samples. */
+    public final RoundTripEstimator estimator;
 
     private final RingContext ring;
     private State state = State.STOPPED;
@@ -44,6 +44,7 @@ public final class LossRecoveryTimer {
 
     LossRecoveryTimer(final RingContext ring) {
         this.ring = ring;
+        this.estimator = ring.counters.rotationTime;
     }
 
     /** Starts the timer for a token that will return without being held, given its count of delays. */

@@ -33,7 +33,7 @@ public final class RingContext {
     public final RingOptions options;
     public final RingTimers timers = new RingTimers();
     public final TokenTimers tokenTimers = new TokenTimers(this);
-    public final LossRecoveryTimer lossRecovery = new LossRecoveryTimer(this);
+    public final LossRecoveryTimer lossRecovery;
     public final PauseDetector pauseDetector = new PauseDetector(this);
     public final FailureDetector detector = new FailureDetector(this);
     public final FramePool frames;
@@ -78,6 +78,7 @@ public final class RingContext {
         this.ownCapabilities = ProtocolExtension.mask(options.capabilities());
         this.capabilities = ownCapabilities;
         this.frames = new FramePool(options.arena());
+        this.lossRecovery = new LossRecoveryTimer(this);
         this.lastToken = new LastToken(this);
     }
 

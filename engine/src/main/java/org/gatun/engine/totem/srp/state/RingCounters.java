@@ -44,6 +44,8 @@ public final class RingCounters {
     public long lastTokenRxNs;
     /** Histogram of token rotation times, including intervals that span a membership change. */
     public final LatencyHistogram tokenRotations = new LatencyHistogram();
+    /** The ring's only estimate of the rotation time, which excludes token holds. */
+    public final RoundTripEstimator rotationTime = new RoundTripEstimator();
 
     private final long[] rxNs = new long[TOKENS];
     private final long[] workloadNs = new long[TOKENS];

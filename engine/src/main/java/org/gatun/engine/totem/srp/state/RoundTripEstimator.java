@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp.state;
 
+import java.util.Arrays;
+
 /**
  * Estimates the token's rotation time, its minimum and variation, and derives the probe timeout (RFC 9002, 5 and 6.2.1). All
  * times are nanoseconds. Does not allocate. Not thread-safe.
@@ -18,6 +20,10 @@ public final class RoundTripEstimator {
 
     private final WindowedMin min = new WindowedMin(MIN_EPOCH);
     private final WindowedMin recentMin = new WindowedMin(FILTER_EPOCH);
+    private final long[] lastNs = new long[5];
+    private int lastIndex;
+    private long visitNs;
+    private boolean isRotationTimed;
     private boolean isRingEmpty;
     private boolean hasSample;
     private long smoothedNs;
@@ -39,13 +45,22 @@ public final class RoundTripEstimator {
     /**
      * Records whether the rotation that has just ended carried no message. Its sample then measures the path alone, and
      * replaces the minimum. A parked token gives too few samples for the minimum of a shorter path to expire.
+     *
+     * @param holdNs the token hold time. An idle ring is not timed, so {@link #medianNs} subtracts that instead.
      */
-    public void onRotation(final boolean wasEmpty) {
+    public void onRotation(final boolean wasEmpty, final long holdNs, final long nowNs) {
+        if (wasEmpty && !isRotationTimed && nowNs - visitNs >= holdNs) {
+            record(nowNs - visitNs - holdNs);
+        }
+        visitNs = nowNs;
+        isRotationTimed = false;
         isRingEmpty = wasEmpty;
     }
 
     /** Adds the time of a rotation in which the token was neither held nor lost. */
     public void addSample(final long rotationNs) {
+        record(rotationNs);
+        isRotationTimed = true;
         if (isRingEmpty) {
             resetMin();
         }
@@ -66,6 +81,16 @@ public final class RoundTripEstimator {
     /** Returns the time of a recent rotation without load, or 0 before the first sample. */
     public long minNs() {
         return min.get() == Long.MAX_VALUE ? 0 : min.get();
+    }
+
+    /** Returns the median of the last rotation times, for statistics. Allocates. */
+    public long medianNs() {
+        return Arrays.stream(lastNs).sorted().toArray()[lastNs.length / 2];
+    }
+
+    private void record(final long rotationNs) {
+        lastIndex = (lastIndex + 1) % lastNs.length;
+        lastNs[lastIndex] = rotationNs;
     }
 
     /** Forgets the minimum, because the token takes a new path. */
