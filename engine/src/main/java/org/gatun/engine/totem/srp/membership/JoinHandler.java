@@ -7,7 +7,6 @@ import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
-import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
  * Applies received joins to this node's proposal, by C corosync's rules or by those of link state; see
@@ -21,8 +20,6 @@ public final class JoinHandler {
     private final LinkStatePolicy linkState;
     private final FencingDeadline deadline;
     private final FailureDetector detector;
-    private final NodeSet procList;
-    private final NodeSet failedList;
     private final JoinMessage join = new JoinMessage();
 
     public JoinHandler(final RingContext ring, final Membership membership) {
@@ -33,8 +30,6 @@ public final class JoinHandler {
         this.linkState = membership.linkState;
         this.deadline = membership.deadline;
         this.detector = ring.detector;
-        this.procList = proposal.procList;
-        this.failedList = proposal.failedList;
     }
 
     public void onJoin(final Frame frame, final long nowNs) {
@@ -80,8 +75,7 @@ public final class JoinHandler {
                     membership.enterGather(GatherReason.JOIN_IN_COMMIT, nowNs);
                 } else if (precludesNewRing()) {
                     // Yield alone. A failed list with only some of the members would compete with the sender's.
-                    failedList.merge(ring.newMembers());
-                    failedList.remove(ring.myId);
+                    proposal.failNewMembers();
                     membership.enterGather(GatherReason.JOIN_IN_COMMIT, nowNs);
                 }
             }
@@ -113,7 +107,7 @@ public final class JoinHandler {
                 && !filter.isStale(join.systemFrom, join.ringSeq)
                 && !join.leave
                 && !join.withdraws()
-                && !join.proc.isSubsetOf(procList);
+                && !join.proc.isSubsetOf(proposal.procList());
     }
 
     /**
@@ -138,7 +132,7 @@ public final class JoinHandler {
      * the nodes outside it, and two rings that both do so can interrupt each other forever.
      */
     private boolean senderHasInstalledRing() {
-        return join.ringSeq == ring.seq() && !failedList.isSubsetOf(join.failed);
+        return join.ringSeq == ring.seq() && !proposal.failedList().isSubsetOf(join.failed);
     }
 
     private void process(final long nowNs) {
@@ -157,14 +151,14 @@ public final class JoinHandler {
             if (membership.agree(join, nowNs)) {
                 return;
             }
-        } else if (!(join.proc.isSubsetOf(procList) && join.failed.isSubsetOf(failedList))
-                && !failedList.contains(from)
+        } else if (!(join.proc.isSubsetOf(proposal.procList()) && join.failed.isSubsetOf(proposal.failedList()))
+                && !proposal.failedList().contains(from)
                 && from != ring.myId) {
             // This node's own joins carry nothing new, and a forged one must not make it fail itself.
             proposal.restrict(join);
-            final boolean gainedNodes = procList.merge(join.proc);
+            final boolean gainedNodes = proposal.addAll(join.proc);
             final boolean changed = mergeFailed(from) || gainedNodes;
-            if (!join.proc.isSubsetOf(procList) || failedList.isFull()) {
+            if (!join.proc.isSubsetOf(proposal.procList()) || proposal.failedList().isFull()) {
                 proposal.resetToLastMembership();
             }
             // C corosync re-enters gather even if the lists are unchanged. Two nodes that ignore each other's failed
@@ -191,9 +185,9 @@ public final class JoinHandler {
     /** Adopts the failed list of a member, or fails a sender that has failed this node. Returns true on a change. */
     private boolean mergeFailed(final int from) {
         if (ring.members().contains(from)) {
-            return filter.mergeFailed(join, failedList);
+            return filter.mergeFailed(join);
         }
-        return join.failed.contains(ring.myId) && failedList.add(from);
+        return join.failed.contains(ring.myId) && proposal.fail(from);
     }
 
     /**
@@ -202,7 +196,7 @@ public final class JoinHandler {
      */
     private void processByLinkState(final int from, final long nowNs) {
         if (join.leave || join.withdraws()) {
-            if (from != ring.myId && procList.contains(from) && detector.onLeave(from)) {
+            if (from != ring.myId && proposal.procList().contains(from) && detector.onLeave(from)) {
                 if (!join.leave) {
                     linkState.onWithdrawal(nowNs);
                 }
@@ -212,13 +206,13 @@ public final class JoinHandler {
         }
         detector.onRunning(from);
         membership.applyExclusions(GatherReason.MERGE_DURING_JOIN, nowNs);
-        if (failedList.contains(from)) {
+        if (proposal.failedList().contains(from)) {
             return;
         }
         if (from != ring.myId) {
-            linkState.onJoin(join.failed, failedList, nowNs);
+            linkState.onJoin(join.failed, proposal.failedList(), nowNs);
         }
-        if (procList.merge(join.proc)) {
+        if (proposal.addAll(join.proc)) {
             linkState.onGatherGrown(nowNs);
             membership.enterGather(GatherReason.MERGE_DURING_JOIN, nowNs);
         } else if (ring.state() == RingState.OPERATIONAL) {
@@ -227,7 +221,7 @@ public final class JoinHandler {
         if (ring.state() == RingState.GATHER && proposal.matches(join)) {
             membership.agree(join, nowNs);
         } else if (from != ring.myId) {
-            proposal.consensus.remove(from);
+            proposal.setAgreement(from, false);
         }
     }
 }

@@ -45,8 +45,6 @@ public final class Membership {
     final LinkStatePolicy linkState;
 
     private final RingContext ring;
-    private final NodeSet procList;
-    private final NodeSet failedList;
     private final ReceiveWindow receiveWindow;
     private final Recovery recovery;
     private final FailureDetector detector;
@@ -73,8 +71,6 @@ public final class Membership {
         this.linkState = new LinkStatePolicy(ring, deadline);
         this.mergeBackoff = new MergeBackoff(ring);
         this.proposal = new MembershipProposal(ring);
-        this.procList = proposal.procList;
-        this.failedList = proposal.failedList;
         this.filter = new MembershipFilter(ring, proposal, linkState);
         this.commit = new CommitPhase(ring, receiveWindow, recovery, proposal, filter, deadline);
         this.joinBytes = new Frame(ring.options.arena().allocate(JoinMessage.LENGTH_MAX, 8));
@@ -121,7 +117,7 @@ public final class Membership {
         filter.onGather();
         recovery.abort();
         receiveWindow.restoreOld();
-        procList.add(ring.myId);
+        proposal.add(ring.myId);
         sendJoin(nowNs);
         final TotemParameters p = ring.parameters();
         ring.timers.arm(RingTimers.JOIN, p.join(), nowNs);
@@ -182,28 +178,29 @@ public final class Membership {
         ring.timers.cancel(RingTimers.SEND_JOIN);
         ring.counters.membJoinTx++;
         ring.transport.discardPendingSends();
-        final int length = JoinMessage.encode(joinBytes, false, ring.myId, ring.seq(), procList, failedList);
+        final int length = JoinMessage.encode(joinBytes, false, ring.myId, ring.seq(), proposal.procList(), proposal.failedList());
         ring.multicastControl(joinBytes, ExtensionEnvelope.appendCapabilities(joinBytes, length, proposal.capabilities()));
     }
 
     public void sendLeave() {
-        failedList.add(ring.myId);
+        proposal.fail(ring.myId);
         final NodeSet others = new NodeSet();
-        others.set(procList);
+        others.set(proposal.procList());
         others.remove(ring.myId);
         ring.counters.membJoinTx++;
         final int length = ExtensionEnvelope.appendCapabilities(
                 joinBytes,
-                JoinMessage.encode(joinBytes, true, ring.myId, ring.seq(), others, failedList),
+                JoinMessage.encode(joinBytes, true, ring.myId, ring.seq(), others, proposal.failedList()),
                 proposal.capabilities());
         ring.transport.discardPendingSends();
         ring.multicastToOthers(joinBytes, length);
     }
 
     public void onJoinTimer(final long nowNs) {
-        for (int i = 0; i < procList.size(); i++) {
-            if (!proposal.consensus.contains(procList.get(i)) && !failedList.contains(procList.get(i))) {
-                ring.network.onJoinAwaited(procList.get(i));
+        final NodeSet candidates = proposal.candidates();
+        for (int i = 0; i < candidates.size(); i++) {
+            if (!proposal.hasAgreed(candidates.get(i))) {
+                ring.network.onJoinAwaited(candidates.get(i));
             }
         }
         sendJoin(nowNs);
@@ -228,14 +225,14 @@ public final class Membership {
         // ring.
         final boolean sparesMembers =
                 ring.supports(ProtocolExtension.LINK_STATE) && !failedToReceive && !detector.hasTimeoutElapsed(nowNs);
-        for (int i = 0; i < procList.size(); i++) {
-            final int id = procList.get(i);
-            if (!proposal.consensus.contains(id)
+        for (int i = 0; i < proposal.procList().size(); i++) {
+            final int id = proposal.procList().get(i);
+            if (!proposal.hasAgreed(id)
                     && !(sparesMembers && ring.members().contains(id))) {
-                failedList.add(id);
+                proposal.fail(id);
             }
         }
-        if (failedList.isFull()) {
+        if (proposal.failedList().isFull()) {
             proposal.resetToLastMembership();
         }
         enterGather(GatherReason.CONSENSUS_TIMEOUT, nowNs);
@@ -300,7 +297,7 @@ public final class Membership {
         failedToReceive = true;
         // Link state cannot detect this fault: short probes may pass where large messages do not.
         fallBackToCorosyncRules(nowNs);
-        failedList.add(ring.myId);
+        proposal.fail(ring.myId);
         enterGather(GatherReason.FAILED_TO_RECEIVE, nowNs);
     }
 
@@ -315,7 +312,7 @@ public final class Membership {
      * itself tells the others not to wait for it.
      */
     private void withdraw(final GatherReason reason, final long nowNs) {
-        failedList.add(ring.myId);
+        proposal.fail(ring.myId);
         enterGather(reason, nowNs);
         if (ring.timers.isArmed(RingTimers.SEND_JOIN)) {
             sendJoinNow(nowNs);
@@ -326,9 +323,7 @@ public final class Membership {
 
     private void formSingletonRing(final long nowNs) {
         failedToReceive = false;
-        procList.clear();
-        procList.add(ring.myId);
-        failedList.clear();
+        proposal.resetToSingleton();
         commit.createRing(nowNs);
     }
 
@@ -360,14 +355,14 @@ public final class Membership {
             // No probes were exchanged during the pause, so it must not cause a fallback to C corosync's rules.
             ringLostNs = nowNs;
         }
-        linkState.onTick(procList, nowNs);
+        linkState.onTick(proposal.procList(), nowNs);
         if (ring.state() == RingState.GATHER && hasLinkStateTimedOut(nowNs)) {
             enterGather(GatherReason.CONSENSUS_TIMEOUT, nowNs);
             return;
         }
-        final int failedBefore = failedList.size();
+        final int failedBefore = proposal.failedList().size();
         applyExclusions(GatherReason.LINK_STATE_CHANGE, nowNs);
-        if (failedList.size() > failedBefore) {
+        if (proposal.failedList().size() > failedBefore) {
             ring.counters.consensusTimeouts++;
         }
     }
@@ -378,12 +373,12 @@ public final class Membership {
      * @return true if this node has entered gather
      */
     boolean applyExclusions(final GatherReason reason, final long nowNs) {
-        linkState.exclude(procList, excluded);
-        if (excluded.isEqualTo(failedList)
+        linkState.exclude(proposal.procList(), excluded);
+        if (excluded.isEqualTo(proposal.failedList())
                 || ring.state() == RingState.RECOVERY && !excluded.intersects(ring.newMembers())) {
             return false;
         }
-        failedList.set(excluded);
+        proposal.setFailed(excluded);
         linkState.onExclusionsChanged(nowNs);
         enterGather(reason, nowNs);
         deadline.onProposal(proposal.candidates(), nowNs);
@@ -421,7 +416,7 @@ public final class Membership {
                 && ring.members().contains(systemFrom)) {
             linkState.onMemberInOtherRing(systemFrom, nowNs);
         }
-        if (procList.add(systemFrom) || ring.state() == RingState.OPERATIONAL) {
+        if (proposal.add(systemFrom) || ring.state() == RingState.OPERATIONAL) {
             linkState.onGatherGrown(nowNs);
             enterGather(ring.state() == RingState.OPERATIONAL ? inOperational : inGather, nowNs);
         }
@@ -430,11 +425,11 @@ public final class Membership {
     boolean admits(final int nodeId, final long nowNs) {
         if (deadline.hasExpired()
                 || ring.state() == RingState.OPERATIONAL
-                        && !procList.contains(nodeId)
+                        && !proposal.procList().contains(nodeId)
                         && mergeBackoff.isActive(nowNs)) {
             return false;
         }
-        return !usesLinkState() || procList.contains(nodeId) || linkState.admits(nodeId, nowNs);
+        return !usesLinkState() || proposal.procList().contains(nodeId) || linkState.admits(nodeId, nowNs);
     }
 
     /** Returns whether the ring is operational, and a frame is from a member but carries an earlier ring's number. */
@@ -472,7 +467,7 @@ public final class Membership {
     boolean agree(final JoinMessage join, final long nowNs) {
         check(proposal.matches(join), "only a join with the same lists counts as agreement");
         if (!join.leave) {
-            proposal.consensus.add(join.systemFrom);
+            proposal.setAgreement(join.systemFrom, true);
         }
         if (proposal.isAgreed(failedToReceive)) {
             if (failedToReceive) {
@@ -499,7 +494,7 @@ public final class Membership {
         detector.onInstall();
         deadline.onInstall(nowNs);
         filter.onInstall();
-        final boolean hasFailedANode = !failedList.isSubsetOf(leaving);
+        final boolean hasFailedANode = !proposal.failedList().isSubsetOf(leaving);
         if (hasFailedANode && !usesLinkState() && ring.offers(ProtocolExtension.LINK_STATE)) {
             mergeBackoff.onSplit(nowNs);
         }

@@ -128,7 +128,7 @@ final class MembershipFilter {
     boolean dropsJoin(final JoinMessage join, final boolean usesLinkState, final long nowNs) {
         final boolean isStale = isStale(join.systemFrom, join.ringSeq);
         if (join.leave) {
-            return isStale || !proposal.procList.contains(join.systemFrom);
+            return isStale || !proposal.procList().contains(join.systemFrom);
         }
         if (usesLinkState) {
             // Link state needs no time limit: it excludes a silent node regardless of joins.
@@ -192,19 +192,19 @@ final class MembershipFilter {
      * Applies the failed list of a member's join. A stale list is not adopted. If it names this node, the sender is
      * failed only once a current join names this node too: the two may then form a quorate ring without it.
      *
-     * @return true if {@code failedList} changed
+     * @return true if this node's failed list changed
      */
-    boolean mergeFailed(final JoinMessage join, final NodeSet failedList) {
+    boolean mergeFailed(final JoinMessage join) {
         final boolean isCurrent = !isStale(join.systemFrom, join.ringSeq);
         if (!join.failed.contains(ring.myId)) {
-            return isCurrent && failedList.merge(join.failed);
+            return isCurrent && proposal.failAll(join.failed);
         }
         accusationConfirmed |= isCurrent;
         accusers.add(join.systemFrom);
         if (!accusationConfirmed) {
             return false;
         }
-        final boolean changed = failedList.merge(accusers);
+        final boolean changed = proposal.failAll(accusers);
         accusers.clear();
         return changed;
     }

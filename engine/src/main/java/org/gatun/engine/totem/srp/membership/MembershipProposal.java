@@ -6,15 +6,16 @@ import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
- * The membership that this node proposes in its joins, and the nodes that agree with it. Confined to the ring thread.
+ * The membership that this node proposes in its joins, and the nodes that agree with it. No other class
+ * modifies these sets. Confined to the ring thread.
  */
 final class MembershipProposal {
     /** The nodes that this node knows of in the current gather. */
-    final NodeSet procList = new NodeSet();
+    private final NodeSet procList = new NodeSet();
     /** The nodes that this node excludes from the next ring. */
-    final NodeSet failedList = new NodeSet();
+    private final NodeSet failedList = new NodeSet();
     /** The nodes whose last join had the same proc and failed lists as this node. */
-    final NodeSet consensus = new NodeSet();
+    private final NodeSet consensus = new NodeSet();
 
     private final RingContext ring;
     private final NodeSet candidates = new NodeSet();
@@ -43,6 +44,65 @@ final class MembershipProposal {
 
     boolean usesLinkState() {
         return ProtocolExtension.LINK_STATE.isIn(capabilities);
+    }
+
+    /** Returns the proc list; read-only. */
+    NodeSet procList() {
+        return procList;
+    }
+
+    /** Returns the failed list; read-only. */
+    NodeSet failedList() {
+        return failedList;
+    }
+
+    /** Adds a node to the proc list, and returns true if it is new. */
+    boolean add(final int nodeId) {
+        return procList.add(nodeId);
+    }
+
+    boolean addAll(final NodeSet nodes) {
+        return procList.merge(nodes);
+    }
+
+    /** Adds a node to the failed list, and returns true if it is new. */
+    boolean fail(final int nodeId) {
+        return failedList.add(nodeId);
+    }
+
+    boolean failAll(final NodeSet nodes) {
+        return failedList.merge(nodes);
+    }
+
+    /** Fails all other members of the ring that is being formed. */
+    void failNewMembers() {
+        failedList.merge(ring.newMembers());
+        failedList.remove(ring.myId);
+    }
+
+    /** Replaces the failed list, as only link state may. */
+    void setFailed(final NodeSet nodes) {
+        failedList.set(nodes);
+    }
+
+    /** Records whether a node's last join had the same lists. */
+    void setAgreement(final int nodeId, final boolean agrees) {
+        if (agrees) {
+            consensus.add(nodeId);
+        } else {
+            consensus.remove(nodeId);
+        }
+    }
+
+    boolean hasAgreed(final int nodeId) {
+        return consensus.contains(nodeId);
+    }
+
+    /** Proposes a ring of this node alone. */
+    void resetToSingleton() {
+        procList.clear();
+        procList.add(ring.myId);
+        failedList.clear();
     }
 
     /** Returns the members of the proposed ring. The set is valid until the next call, and must not be modified. */
