@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a ring of three nodes that forms on a LAN, and whose paths then become longer. */
 final class LongPathTest {
-    private final ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes().withNetMtu(65_000));
+    private final ScriptedRing cluster =
+            new ScriptedRing(3, RingSettings.ofThreeNodes().withNetMtu(65_000));
 
     @AfterEach
     void close() {

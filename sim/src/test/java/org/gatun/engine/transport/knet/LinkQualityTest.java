@@ -24,7 +24,6 @@ import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Link choice and black hole detection in virtual time, as node 1 sees them. */

@@ -158,7 +158,8 @@ public final class JoinHandler {
             proposal.restrict(join);
             final boolean gainedNodes = proposal.addAll(join.proc);
             final boolean changed = mergeFailed(from) || gainedNodes;
-            if (!join.proc.isSubsetOf(proposal.procList()) || proposal.failedList().isFull()) {
+            if (!join.proc.isSubsetOf(proposal.procList())
+                    || proposal.failedList().isFull()) {
                 proposal.resetToLastMembership();
             }
             // C corosync re-enters gather even if the lists are unchanged. Two nodes that ignore each other's failed

@@ -178,8 +178,10 @@ public final class Membership {
         ring.timers.cancel(RingTimers.SEND_JOIN);
         ring.counters.membJoinTx++;
         ring.transport.discardPendingSends();
-        final int length = JoinMessage.encode(joinBytes, false, ring.myId, ring.seq(), proposal.procList(), proposal.failedList());
-        ring.multicastControl(joinBytes, ExtensionEnvelope.appendCapabilities(joinBytes, length, proposal.capabilities()));
+        final int length =
+                JoinMessage.encode(joinBytes, false, ring.myId, ring.seq(), proposal.procList(), proposal.failedList());
+        ring.multicastControl(
+                joinBytes, ExtensionEnvelope.appendCapabilities(joinBytes, length, proposal.capabilities()));
     }
 
     public void sendLeave() {
@@ -227,8 +229,7 @@ public final class Membership {
                 ring.supports(ProtocolExtension.LINK_STATE) && !failedToReceive && !detector.hasTimeoutElapsed(nowNs);
         for (int i = 0; i < proposal.procList().size(); i++) {
             final int id = proposal.procList().get(i);
-            if (!proposal.hasAgreed(id)
-                    && !(sparesMembers && ring.members().contains(id))) {
+            if (!proposal.hasAgreed(id) && !(sparesMembers && ring.members().contains(id))) {
                 proposal.fail(id);
             }
         }
@@ -335,7 +336,8 @@ public final class Membership {
         final int nodeId = detector.takeCommitment(noticeHash);
         if (nodeId != 0 && nodeId != ring.myId && usesLinkState() && detector.onExit(nodeId)) {
             ring.trace.memberExited(nodeId);
-            if (!applyExclusions(GatherReason.MEMBER_EXITED, nowNs) && ring.newMembers().contains(nodeId)) {
+            if (!applyExclusions(GatherReason.MEMBER_EXITED, nowNs)
+                    && ring.newMembers().contains(nodeId)) {
                 enterGather(GatherReason.MEMBER_EXITED, nowNs);
             }
         }

@@ -232,7 +232,8 @@ public final class McastSender {
         sentReserved = 0;
         followsHold = mayHaveBeenHeld;
         lastSent = dependency();
-        ring.lossRecovery.estimator.onRotation(token.seq == seqAtLastVisit && token.fcc == 0, ring.parameters().hold() * 1_000_000L, nowNs);
+        ring.lossRecovery.estimator.onRotation(
+                token.seq == seqAtLastVisit && token.fcc == 0, ring.parameters().hold() * 1_000_000L, nowNs);
         congestion.beginVisit(
                 ring.parameters().maxMessages(),
                 ring.network.receiveBufferBytes(),
