@@ -71,7 +71,7 @@ final class SlowFormationTest {
             // A lost token starts the probes.
             cluster.node(1).ring.forceGather();
             cluster.run(3000);
-            cluster.node(1).views.clear();
+            cluster.nodes.forEach(node -> node.views.clear());
             final int[] probes = {0};
             cluster.queueingNs =
                     (to, bytes) -> bytes[3] == TotemHeader.ORF_TOKEN && to.ring.state() == RingState.RECOVERY
@@ -80,6 +80,7 @@ final class SlowFormationTest {
             cluster.node(3).kill();
             cluster.node(3).start();
             assertNextViewIsOfAll(cluster);
+            assertEquals(List.of(1, 2, 3), cluster.node(2).views.getFirst().members());
         }
     }
 
