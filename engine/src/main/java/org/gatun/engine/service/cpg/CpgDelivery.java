@@ -94,7 +94,7 @@ final class CpgDelivery {
             whole.putInt(CpgMessages.DELIVER_MESSAGE_LENGTH, length)
                     .putInt(CpgMessages.DELIVER_NODE_ID, nodeId)
                     .putInt(CpgMessages.DELIVER_PID, message.getInt(CpgExecMessages.MULTICAST_PID));
-            send(whole, group, nodeId, CpgMessages.DELIVER_EVENT, message, CpgExecMessages.MULTICAST_DATA, length);
+            send(whole, group, CpgMessages.DELIVER_EVENT, message, CpgExecMessages.MULTICAST_DATA, length);
         }
     }
 
@@ -112,7 +112,6 @@ final class CpgDelivery {
             send(
                     partial,
                     group,
-                    nodeId,
                     CpgMessages.PARTIAL_DELIVER_EVENT,
                     message,
                     CpgExecMessages.PARTIAL_DATA,
@@ -130,7 +129,6 @@ final class CpgDelivery {
     private void send(
             final MessageWriter head,
             final CpgGroup group,
-            final int nodeId,
             final int id,
             final MessageReader message,
             final int data,
