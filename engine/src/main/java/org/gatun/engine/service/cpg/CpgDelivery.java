@@ -109,13 +109,7 @@ final class CpgDelivery {
                     .putInt(CpgMessages.PARTIAL_DELIVER_NODE_ID, nodeId)
                     .putInt(CpgMessages.PARTIAL_DELIVER_PID, message.getInt(CpgExecMessages.PARTIAL_PID))
                     .putInt(CpgMessages.PARTIAL_DELIVER_TYPE, message.getInt(CpgExecMessages.PARTIAL_TYPE));
-            send(
-                    partial,
-                    group,
-                    CpgMessages.PARTIAL_DELIVER_EVENT,
-                    message,
-                    CpgExecMessages.PARTIAL_DATA,
-                    length);
+            send(partial, group, CpgMessages.PARTIAL_DELIVER_EVENT, message, CpgExecMessages.PARTIAL_DATA, length);
         }
     }
 

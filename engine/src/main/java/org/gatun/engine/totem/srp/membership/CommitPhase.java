@@ -145,7 +145,7 @@ public final class CommitPhase {
         ring.lastToken.send();
         ring.lossRecovery.stop();
         ring.onCommitToken(token.capabilities);
-        if (!ring.hasCTiming()) {
+        if (!ring.hasCMember()) {
             ring.lossRecovery.start(nowNs);
         }
     }
@@ -204,7 +204,7 @@ public final class CommitPhase {
                 if (ring.isRep()
                         && !originatedOrfToken
                         && ring.isMyRing(incoming.ringRep, incoming.ringSeq)
-                        && (ring.hasCTiming() || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq))) {
+                        && (ring.hasCMember() || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq))) {
                     originatedOrfToken = true;
                     tokenSource.originate(nowNs);
                 }

@@ -281,7 +281,7 @@ public final class McastSender {
                 ring.state() == RingState.OPERATIONAL ? sendQueue().packets.size() : 0;
         final boolean isLightSender = queued > 0 && queued <= ring.parameters().maxMessages();
         final int limit = congestion.retransmitLimit(allowed, queued);
-        int served = stalled && limit > 0 && !ring.hasCTiming() && serveInSegments(token) ? 1 : 0;
+        int served = stalled && limit > 0 && !ring.hasCMember() && serveInSegments(token) ? 1 : 0;
         int i = 0;
         while (i < token.entries && served < limit) {
             final Frame frame = requestedFrame(token, i);
@@ -527,7 +527,7 @@ public final class McastSender {
                 && !waitingTransAck
                 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
                 && !congestion.passes(packetLength)
-                && retained < SortQueue.SIZE / (ring.hasCTiming() ? 16 : 4)
+                && retained < SortQueue.SIZE / (ring.hasCMember() ? 16 : 4)
                 && frames.remaining(frameLength) > SortQueue.SIZE / 16;
         return splits ? Math.min(netMtu, frameLength - McastMessage.LENGTH) : netMtu;
     }
@@ -647,7 +647,7 @@ public final class McastSender {
 
     /** Resets the flow control state for the tokens of a new ring. */
     public void beginRecovery(final long nowNs) {
-        congestion.beginRing(ring.hasCTiming(), ring.parameters().tokenRetransmit(), ring.firstSeq() - 1, nowNs);
+        congestion.beginRing(ring.hasCMember(), ring.parameters().tokenRetransmit(), ring.firstSeq() - 1, nowNs);
         segmenter.beginRing();
         yielding = false;
         seqAtLastVisit = ring.firstSeq() - 1;

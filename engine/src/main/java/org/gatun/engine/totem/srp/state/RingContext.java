@@ -154,34 +154,26 @@ public final class RingContext {
     }
 
     /**
-     * Returns true if the ring {@link #id} has a member that runs C corosync, which forwards the commit token without
-     * any capability. In the commit state, this covers only the members that the token has reached.
+     * Returns true if the ring {@link #id} must retransmit and pace as C corosync does, which forwards the commit token
+     * without any capability. In the commit state, this covers only the members that the token has reached.
      */
     public boolean hasCMember() {
         return committedCapabilities == 0;
     }
 
-    /**
-     * Returns true if the ring {@link #id} must retransmit and pace as C corosync does. That is so if it
-     * {@linkplain #hasCMember has a C member}, or a simulated one that lacks {@link ProtocolExtension#FAST_RETRANSMIT}.
-     */
-    public boolean hasCTiming() {
-        return !ProtocolExtension.FAST_RETRANSMIT.isIn(committedCapabilities);
-    }
-
     /** Returns true if the members of the ring {@link #id} have agreed to park its token when it is idle. */
     public boolean usesReservations() {
-        return ProtocolExtension.RESERVATIONS.isIn(committedCapabilities) && !hasCTiming();
+        return ProtocolExtension.RESERVATIONS.isIn(committedCapabilities);
     }
 
     /** Returns true if the members of the ring {@link #id} have agreed on {@link ProtocolExtension#FAST_FORMATION}. */
     public boolean usesFastFormation() {
-        return ProtocolExtension.FAST_FORMATION.isIn(committedCapabilities) && !hasCTiming();
+        return ProtocolExtension.FAST_FORMATION.isIn(committedCapabilities);
     }
 
-    /** Records the capabilities that the commit token has collected when this node forwards it. */
+    /** Decides the rules of the ring, from the capabilities that the commit token has when this node forwards it. */
     public void onCommitToken(final int collected) {
-        committedCapabilities = collected;
+        committedCapabilities = ProtocolExtension.FAST_RETRANSMIT.isIn(collected) ? collected : 0;
     }
 
     /** Returns true if this node supports the protocol extension, whether or not the other members do. */

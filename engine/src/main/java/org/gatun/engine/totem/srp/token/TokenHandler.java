@@ -146,7 +146,7 @@ public final class TokenHandler implements OrfTokenSource {
         token.rotations = 0;
         token.confirmed = 0;
         token.reservations.clear();
-        token.delays = ring.hasCTiming() ? 0 : 1;
+        token.delays = ring.hasCMember() ? 0 : 1;
         token.retransFlg = recovery.announceRetransmission() ? 1 : 0;
         lastToken.store(token, token.aru);
         ring.tokenTimers.arm(nowNs);
@@ -390,7 +390,7 @@ public final class TokenHandler implements OrfTokenSource {
      */
     private int holdMs(final long nowNs) {
         final int hold = ring.parameters().hold();
-        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL && ring.hasCTiming()
+        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL && ring.hasCMember()
                 ? hold
                 : Math.clamp((nowNs - aruSinceNs) / (RETRANSMIT_VISITS * 1_000_000), 1, hold);
     }
@@ -491,14 +491,14 @@ public final class TokenHandler implements OrfTokenSource {
 
     /** Returns whether a ring of Gatun nodes has passed a whole rotation without a member getting its next message. */
     private boolean awaitsRetransmission() {
-        return aruCount > 0 && !ring.hasCTiming();
+        return aruCount > 0 && !ring.hasCMember();
     }
 
     /** With a C member, early retransmissions must not disturb a recovery, or the delays of {@link #delayMs}. */
     private boolean mayRetransmitEarly() {
         final boolean mayBeDelayed = aruCount >= ring.parameters().failRecvConst() / 2;
         return ring.successor() != ring.myId
-                && (!ring.hasCTiming() || ring.state() == RingState.OPERATIONAL && !mayBeDelayed);
+                && (!ring.hasCMember() || ring.state() == RingState.OPERATIONAL && !mayBeDelayed);
     }
 
     /**
@@ -518,7 +518,7 @@ public final class TokenHandler implements OrfTokenSource {
         // retransmission below changes the stored token's rotations.
         final boolean membersExpectParking =
                 ring.isRep() && reservations.isActive() && lastToken.decodeInto(token) && token.rotations == 0;
-        if (!ring.hasCTiming() || ring.successor() != ring.rep() || requested) {
+        if (!ring.hasCMember() || ring.successor() != ring.rep() || requested) {
             lastToken.retransmitEarly();
         }
         // A stalled ring must keep its holds, or a member would use up its fail_recv_const visits too soon.
@@ -527,10 +527,10 @@ public final class TokenHandler implements OrfTokenSource {
                 || reservations.isParked() && (ring.isRep() || reservations.isOverdue())
                 || membersExpectParking
                 // The request may have missed the representative, whose path from its predecessor carries the token.
-                || requested && !ring.hasCTiming() && ring.successor() == ring.rep();
+                || requested && !ring.hasCMember() && ring.successor() == ring.rep();
         // The representative of a mixed ring does not repeat its own request. Each one
         // would restart the idle count of the C members and suppress their requests.
-        if (waits && (!ring.hasCTiming() || !ring.isRep() || !requested)) {
+        if (waits && (!ring.hasCMember() || !ring.isRep() || !requested)) {
             sendHoldCancel();
         }
         lastToken.expectHold(!waits);
