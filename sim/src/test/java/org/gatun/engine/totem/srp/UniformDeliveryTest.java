@@ -272,6 +272,33 @@ final class UniformDeliveryTest {
         }
     }
 
+    /** A field is corrupted once, in a frame that node 2 receives. Its next message reaches no other node. */
+    @ParameterizedTest
+    @CsvSource({"token aru, 21, 2147483647", "token confirmed, 73, 1000", "acknowledgement delivered, 49, 1000"})
+    void shouldNotLetACorruptedNumberConfirmLaterMessages(final String field, final int offset, final int error) {
+        try (ScriptedRing cluster = ring(3, 2, 2, 2, 2)) {
+            final boolean inToken = field.startsWith("token");
+            final ScriptedRing.Sent last = cluster.wire.reversed().stream()
+                    .filter(sent -> sent.from() == 1
+                            && (inToken ? sent.type() == TotemHeader.ORF_TOKEN : isAcknowledgement(sent.bytes())))
+                    .findFirst()
+                    .orElseThrow();
+            final Frame frame = new Frame().wrap(MemorySegment.ofArray(last.bytes()), 0, last.bytes().length);
+            frame.putInt(offset, frame.getInt(offset) + error);
+            if (inToken) {
+                // A new token sequence number keeps the copy from being discarded.
+                frame.putInt(17, frame.getInt(17) + 3);
+            }
+            cluster.loss = hop -> true;
+            cluster.node(2).inject(last.bytes());
+            cluster.run(1);
+            cluster.node(2).send(WRITE);
+            cluster.run(STALL_MS);
+            assertFalse(cluster.node(2).ring.sender().hasBacklog());
+            assertEquals(List.of(), nodesWith(cluster, "2:77"));
+        }
+    }
+
     @Test
     void shouldLeaveTheAcknowledgementOfABacklogToTheToken() {
         try (ScriptedRing cluster = ring(5)) {

@@ -512,9 +512,9 @@ public final class Membership {
 
     /** Called when the services have reported the quorum of the installed ring. */
     public void onSynchronised() {
+        recovery.onSynchronised();
         if (ring.state() == RingState.OPERATIONAL) {
             deadline.onSynchronised();
-            recovery.onSynchronised();
             commit.onSynchronised();
         }
     }

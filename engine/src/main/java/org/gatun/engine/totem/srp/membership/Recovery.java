@@ -195,6 +195,7 @@ public final class Recovery {
         if (areEventsHeld) {
             ring.listener.onUnacknowledgedMessages();
         }
+        // Nothing more can be learned about the rest, so it no longer waits in the ring.
         receiveWindow.acknowledgements.confirm(oldRing.highSeq());
         receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
         left.setDifference(ring.members(), transMembers);
@@ -205,7 +206,6 @@ public final class Recovery {
         ring.listener.onConfigurationChange(true, id, transMembers.toArray(), left.toArray(), new int[0]);
         sender.synchronising();
         // All transitional members have the remaining messages, but the departed members may not.
-        receiveWindow.deliver(oldRing.highSeq(), oldRing.highSeq(), null);
         receiveWindow.deliver(oldRing.highSeq(), oldRing.highSeq(), transMembers);
         ring.listener.onSynchronisation();
         ring.listener.onConfigurationChange(false, id, ring.newMembers().toArray(), new int[0], joined.toArray());

@@ -333,19 +333,15 @@ public final class ReceiveWindow {
      */
     public void updateSafeEnd(final int tokenAru, final int passedAru) {
         safeEnd = SequenceNumbers.min(tokenAru, passedAru);
-        acknowledgements.acknowledgeForAll(safeEnd);
+        if (isNear(safeEnd)) {
+            acknowledgements.acknowledgeForAll(safeEnd);
+        }
     }
 
     /** Frees the delivered messages that all members have, according to the token's aru on two successive visits. */
     public void freeMessages(final int tokenAru, final int lastAru) {
         check(!oldRing.isSaved(), "no message is freed while a recovery may need it");
-        int releaseTo = tokenAru;
-        if (SequenceNumbers.less(lastAru, releaseTo)) {
-            releaseTo = lastAru;
-        }
-        if (SequenceNumbers.less(highDelivered, releaseTo)) {
-            releaseTo = highDelivered;
-        }
+        final int releaseTo = SequenceNumbers.min(highDelivered, SequenceNumbers.min(lastAru, tokenAru));
         if (!SequenceNumbers.less(lastReleased, releaseTo) || !regular.inRange(releaseTo)) {
             return;
         }

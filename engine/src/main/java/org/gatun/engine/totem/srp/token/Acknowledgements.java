@@ -9,6 +9,7 @@ import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.ReservationTable;
+import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 
 /**
  * Tells the members which messages this node holds, so that they learn when a quorum does. Every message and skip
@@ -72,11 +73,13 @@ final class Acknowledgements {
     /** Records an acknowledgement, and returns whether it was valid. */
     boolean onAcknowledgement(final Frame frame) {
         final boolean isValid = ring.isMyFrame(frame, LENGTH)
+                && frame.nodeId() != ring.myId
+                && ring.members().contains(frame.nodeId())
                 && receiveWindow.isNear(frame.getInt(ARU))
                 && receiveWindow.isNear(frame.getInt(DELIVERED));
         if (isValid) {
             table.acknowledge(frame.nodeId(), frame.getInt(ARU), frame.getLong(HELD));
-            table.confirm(frame.getInt(DELIVERED));
+            table.confirm(SequenceNumbers.min(frame.getInt(DELIVERED), receiveWindow.highSeq()));
             mayBeDue = true;
         }
         return isValid;
@@ -92,7 +95,7 @@ final class Acknowledgements {
         if (!ring.usesReservations()) {
             return;
         }
-        if (token.confirmed != 0 && receiveWindow.isNear(token.confirmed)) {
+        if (token.confirmed != 0 && receiveWindow.isNear(token.confirmed) && token.seq - token.confirmed >= 0) {
             table.confirm(token.confirmed);
         }
         if (hasWaited) {
