@@ -28,6 +28,9 @@ final class SimSummary {
     /** The same for the runs in which all nodes are Gatun. */
     final Histogram gatunConvergenceMs = new Histogram(3);
 
+    /** The number of messages that a quorum has delivered, and another member of their ring has not. */
+    long partialDeliveries;
+
     private final long[] injected = new long[FaultKind.values().length];
     private final long[] affected = new long[FaultKind.values().length];
     private final long[] exercised = new long[Invariant.values().length];
@@ -43,6 +46,7 @@ final class SimSummary {
         final SimCluster cluster = result.cluster();
         runs++;
         virtualNs += cluster.nowNs();
+        partialDeliveries += cluster.partialDeliveries();
         trafficKeys += cluster.trafficKeys();
         convergenceMs.recordValue(result.convergenceNs() / 1_000_000);
         if (cluster.plan().engines.stream().allMatch(ClusterPlan.Engine.GATUN::equals)) {
@@ -117,7 +121,7 @@ final class SimSummary {
             text.append(injected(kind) == 0 ? "" : ROW.formatted(kind, injected(kind), affected[kind.ordinal()]));
         }
         return text
-                + "%d reserved frames, %d session traffic keys%n%s%n"
-                        .formatted(reservedFrames(), trafficKeys, progress());
+                + "%d reserved frames, %d session traffic keys, %d messages that only a quorum delivered%n%s%n"
+                        .formatted(reservedFrames(), trafficKeys, partialDeliveries, progress());
     }
 }

@@ -100,6 +100,7 @@ final class SafetyTest {
     void shouldExerciseAllInvariantsAndFaults() {
         final SimSummary summary = runSeeds(COVERAGE_SEEDS);
         assertEquals(List.of(), summary.failed);
+        assertTrue(summary.partialDeliveries > 0, "no partition separated the receivers of a message");
         for (final Invariant invariant : Invariant.values()) {
             assertTrue(summary.exercised(invariant) > 0, () -> "never exercised: " + invariant);
         }

@@ -123,9 +123,10 @@ final class SimClient extends SimSession {
                 Marshal.getInt(event, CpgMessages.TOTEM_RING_NODE_ID),
                 Marshal.getLong(event, CpgMessages.TOTEM_RING_SEQUENCE));
         trace.assignViewsTo(ring);
-        trace.ringChange(
-                ring,
-                ints(event, CpgMessages.TOTEM_COUNT, CpgMessages.TOTEM_NODE_IDS).toArray());
+        final int[] nodes =
+                ints(event, CpgMessages.TOTEM_COUNT, CpgMessages.TOTEM_NODE_IDS).toArray();
+        trace.ringChange(ring, nodes);
+        host.cluster.uniform.onRing(trace.id, ring, Arrays.stream(nodes).boxed().toList());
     }
 
     private void onView(final MemorySegment event) {
@@ -139,6 +140,7 @@ final class SimClient extends SimSession {
         final List<ProcessId> all =
                 changes(event, 0, members).stream().map(Change::process).toList();
         trace.view(group, host.engine.configuration().ring(), all, leftMembers, joinedMembers);
+        host.cluster.uniform.onView(trace.id, all);
     }
 
     private static List<Change> changes(final MemorySegment event, final int first, final int count) {
@@ -168,5 +170,7 @@ final class SimClient extends SimSession {
             host.cluster.observer.returned(host.nowNs(), host.id);
         }
         trace.deliverToClient(group, from, counter, hash(body));
+        final boolean quorate = host.clients.quorum != null && host.clients.quorum.quorate();
+        host.cluster.uniform.onMessage(trace.id, from, counter, quorate, host.nowNs() / 1_000_000);
     }
 }

@@ -35,6 +35,7 @@ import org.gatun.sim.plan.ClusterPlan.Revision;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
 import org.gatun.sim.ring.StateCoverage;
+import org.gatun.sim.safety.UniformDeliveryChecker;
 
 /**
  * A cluster of production engines on a virtual clock and network. A scenario starts its hosts, injects faults and lets
@@ -62,6 +63,7 @@ public final class SimCluster {
     final SimObserver observer;
     final FaultyNetwork network;
     final LibknetPings pings;
+    final UniformDeliveryChecker uniform;
 
     private final ClusterPlan plan;
     private final Random random;
@@ -83,6 +85,7 @@ public final class SimCluster {
     private Revision revision;
     private int datagrams;
     private long digest;
+    private long partialDeliveries;
 
     /** Creates a cluster whose engines are not started yet. */
     public SimCluster(final ClusterPlan plan, final Revision revision, final SimObserver observer) {
@@ -103,6 +106,7 @@ public final class SimCluster {
         });
         replayer = new ReplayAttacker(plan, plan.random(10, 0));
         pings = new LibknetPings(plan);
+        uniform = new UniformDeliveryChecker(plan);
         addAuthkey();
         for (int id = 1; id <= plan.nodes(); id++) {
             hosts.add(new SimHost(this, id));
@@ -328,9 +332,15 @@ public final class SimCluster {
         }
     }
 
+    /** Checks the messages so far, unless frames or ring ids are unreliable. See {@link UniformDeliveryChecker#check}. */
+    public void checkUniformDelivery() {
+        partialDeliveries = hasTrustworthyRings() ? uniform.check() : 0;
+    }
+
     /** Marks the traces as complete. Call when all engines run, no fault is active and no message is in flight. */
     public void settled() {
         hosts.forEach(SimHost::settled);
+        checkUniformDelivery();
     }
 
     /**
@@ -356,6 +366,7 @@ public final class SimCluster {
     /** Discards the traces and the count of datagrams, so that a run may have any length. It cannot {@link #finish}. */
     public void discardHistory() {
         trace.discardEvents();
+        uniform.discardMessages();
         datagrams = 0;
     }
 
@@ -380,6 +391,9 @@ public final class SimCluster {
             return;
         }
         replayer.mark();
+        if (host.kind == ClusterPlan.Engine.C_RULES || !host.isGatun()) {
+            uniform.onMixedRing(configuration.ring());
+        }
         final Integer before = sizes.put(host.id + " " + configuration, members.length);
         ringsMixed |= hasInjected(FaultKind.DISK_LOSS) && before != null && before + members.length > 2;
         if (!hasTrustworthyRings() || !installed.add(configuration)) {
@@ -477,6 +491,11 @@ public final class SimCluster {
     /** See {@link FaultyNetwork#affected}. */
     public long affected(final FaultKind kind) {
         return network.affected(kind);
+    }
+
+    /** Returns the result of the last {@link #checkUniformDelivery}. */
+    public long partialDeliveries() {
+        return partialDeliveries;
     }
 
     /** Returns the number of session traffic keys that have been used. */

@@ -81,6 +81,8 @@ public final class ClusterPlan implements Cloneable {
     public SimWorkload load;
     /** Whether single messages are so frequent that the token is seldom held. */
     public boolean busy;
+    /** Whether all nodes write without a pause when the faults of a safety run begin, in most episodes. */
+    public boolean steadyWriters;
     /** Whether the clients of the second group request safe delivery. */
     public boolean safe;
     /** Whether datagrams on one path keep their order, unless a fault reorders them. */

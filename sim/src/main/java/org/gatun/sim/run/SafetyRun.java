@@ -29,6 +29,10 @@ final class SafetyRun implements SimObserver {
     private static final long MS = 1_000_000L;
     /** Time limit for re-forming a ring of all nodes after the last fault, in multiples of token + consensus. */
     private static final int RECOVERY_LIMIT = 10;
+    /** The number of messages that a steady writer sends around the beginning of a fault, each after the previous one. */
+    private static final int WRITES = 12;
+    /** The lengths of a steady writer's messages. The last takes several frames. */
+    private static final List<Integer> WRITE_LENGTHS = List.of(50, 50, 50, 50, 400, 1000, 4000);
 
     private final ClusterPlan plan;
     private final SafetyChecker.Settings settings;
@@ -106,7 +110,9 @@ final class SafetyRun implements SimObserver {
         final Random load = plan.random(16, (int) (history.endMs() - startMs));
         cluster.at(history.startMs() * MS, () -> hosts.forEach(host -> host.clients.restartLoad(load.nextLong())));
         history.faults.forEach(cluster::schedule);
-        if (load.nextBoolean()) {
+        if (plan.steadyWriters && load.nextInt(3) > 0) {
+            history.faults.stream().mapToLong(Fault::startMs).distinct().forEach(ms -> writeAround(ms, load));
+        } else if (load.nextBoolean()) {
             cluster.at(history.startMs() * MS, () -> hosts.forEach(host -> host.clients.submitNow()));
         }
         cluster.run(history.endMs() - cluster.nowMs() + 1);
@@ -122,10 +128,19 @@ final class SafetyRun implements SimObserver {
             }
         }
         awaitStableRing();
+        cluster.checkUniformDelivery();
         episodes.add(new SafetyChecker(
                 history.standIns.isEmpty() ? settings : describe(plan.with(ClusterPlan.Engine.C_STAND_IN)),
                 history,
                 () -> playOnStandIns(faults, revision)));
+    }
+
+    /** Makes all nodes write from less than a millisecond before a time, which is a few round trips. */
+    private void writeAround(final long timeMs, final Random load) {
+        for (final SimHost host : hosts) {
+            final int length = ClusterPlan.pick(load, WRITE_LENGTHS);
+            cluster.at(timeMs * MS - load.nextLong(MS), () -> host.clients.sendBulk(WRITES, length));
+        }
     }
 
     /**

@@ -45,6 +45,7 @@ public record SafetyScenario(ClusterPlan plan, List<List<Fault>> episodes) imple
         plan.tokenMs = random.nextInt(5) == 0 ? 1000 : 0;
         plan.busy = random.nextInt(3) == 0;
         plan.device = !weighted && nodes % 2 == 0 && random.nextInt(3) == 0;
+        plan.steadyWriters = true;
         plan.twoNode = twoNode && !plan.device;
         plan.autoTieBreaker = tieBreaker && !plan.device;
         return plan;
@@ -66,6 +67,7 @@ public record SafetyScenario(ClusterPlan plan, List<List<Fault>> episodes) imple
             generators.add(SafetySchedule::generateEngineChanges);
         }
         generators.add(SafetySchedule::generateReplayLoop);
+        generators.add(SafetySchedule::generateLossBeforePartition);
         final SafetyChecker.Settings settings = SafetyRun.describe(plan);
         final List<List<Fault>> episodes = new ArrayList<>();
         for (final Function<SafetySchedule, List<Fault>> generator : generators) {

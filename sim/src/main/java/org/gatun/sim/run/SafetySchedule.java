@@ -193,6 +193,28 @@ final class SafetySchedule {
         return List.copyOf(faults);
     }
 
+    /**
+     * Returns a partition that begins while messages and their acknowledgements are being lost. In half of the cases a node
+     * is killed just before it, so that the partition may interrupt a recovery.
+     */
+    List<Fault> generateLossBeforePartition() {
+        final List<Integer> nodes = shuffledNodes();
+        final List<Integer> side = nodes.subList(0, 1 + random.nextInt(plan.nodes() / 2));
+        final int cutMs = logUniform(2, 100);
+        final int endMs = cutMs + durationMs();
+        final List<Fault> faults = new ArrayList<>();
+        faults.add(Fault.ofPaths(FaultKind.JITTER, paths((_, _) -> true), 1 + random.nextInt(3), 0)
+                .during(0, cutMs));
+        faults.add(Fault.ofPaths(FaultKind.LOSS, paths((_, _) -> random.nextBoolean()), logUniform(10, 100), 0)
+                .during(random.nextInt(cutMs), cutMs));
+        if (random.nextBoolean()) {
+            faults.add(nodeFault(ClusterPlan.pick(random, STOPS), random.nextInt(cutMs), cutMs + durationMs()));
+        }
+        faults.add(Fault.ofPaths(FaultKind.CUT, paths((from, to) -> side.contains(from) != side.contains(to)), 0, 0)
+                .during(cutMs, endMs));
+        return List.copyOf(faults);
+    }
+
     /** Returns up to four changes of one node to the other engine and back. */
     List<Fault> generateEngineChanges() {
         final int node = 1 + random.nextInt(plan.nodes());

@@ -1,0 +1,150 @@
+package org.gatun.sim.safety;
+
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.gatun.engine.totem.RingId;
+import org.gatun.sim.evs.ProcessId;
+import org.gatun.sim.plan.ClusterPlan;
+
+/**
+ * Checks uniform delivery: if a client receives a message while its node reports quorum, nodes with a quorum of the votes
+ * deliver it. Every later quorate ring then contains one of them.
+ *
+ * <p>It uses only the events of CPG clients. A member of the message's ring has missed it if its client was in the group
+ * and has reached a later ring without it. A member that stops before that, or has no client, counts as having delivered
+ * it. The rule applies to rings of Gatun nodes in which any two quorums intersect. Not thread-safe.
+ */
+public final class UniformDeliveryChecker {
+    /** The first line of the error for a violation. */
+    public static final String VIOLATION = "uniform delivery";
+
+    private record Ring(RingId id, List<Integer> nodes) {}
+
+    private record MessageId(ProcessId sender, long counter) {}
+
+    private static final class Client {
+        private Ring ring = new Ring(RingId.NONE, List.of());
+        private List<ProcessId> group = List.of();
+    }
+
+    private static final class Message {
+        /** The nodes whose clients have received it. */
+        private final BitSet receivers = new BitSet();
+        /** The ring in which it was sent: the latest of its receivers', as a synchronization may be incomplete. */
+        private Ring ring;
+        /** The first client that received it on a quorate node, or {@code null}. */
+        private ProcessId witness;
+
+        private long witnessedMs;
+        private List<ProcessId> group;
+    }
+
+    private final ClusterPlan plan;
+    private final Map<ProcessId, Client> clients = new HashMap<>();
+    private final Map<MessageId, Message> messages = new LinkedHashMap<>();
+    private final Set<RingId> mixedRings = new HashSet<>();
+
+    public UniformDeliveryChecker(final ClusterPlan plan) {
+        this.plan = plan;
+    }
+
+    /** Records that a ring has a member without Gatun's extensions. */
+    public void onMixedRing(final RingId ring) {
+        mixedRings.add(ring);
+    }
+
+    /** Records a client's ring change callback. */
+    public void onRing(final ProcessId client, final RingId ring, final List<Integer> nodes) {
+        client(client).ring = new Ring(ring, nodes);
+    }
+
+    /** Records the members of a client's group. */
+    public void onView(final ProcessId client, final List<ProcessId> members) {
+        client(client).group = members;
+    }
+
+    /**
+     * Records that a client receives a message.
+     *
+     * @param quorate the last quorum state that the client's node has reported
+     */
+    public void onMessage(
+            final ProcessId client, final ProcessId sender, final long counter, final boolean quorate, final long nowMs) {
+        final Client receiver = client(client);
+        final Message message = messages.computeIfAbsent(new MessageId(sender, counter), _ -> new Message());
+        message.receivers.set(client.nodeId());
+        if (message.ring == null || isAfter(receiver, message.ring)) {
+            message.ring = receiver.ring;
+        }
+        if (quorate && message.witness == null) {
+            message.witness = client;
+            message.witnessedMs = nowMs;
+            message.group = receiver.group;
+        }
+    }
+
+    /** Discards the messages that have been recorded. */
+    public void discardMessages() {
+        messages.clear();
+    }
+
+    /**
+     * Checks all messages so far. Call while no ring is synchronizing.
+     *
+     * @return the number of messages to which the rule applies and that some member has missed
+     * @throws AssertionError if a message is lost
+     */
+    public long check() {
+        if (plan.twoNode || plan.device) {
+            return 0;
+        }
+        long missed = 0;
+        for (final Map.Entry<MessageId, Message> entry : messages.entrySet()) {
+            final Message message = entry.getValue();
+            if (message.witness == null || mixedRings.contains(message.ring.id())) {
+                continue;
+            }
+            final List<Integer> holders = message.ring.nodes().stream()
+                    .filter(node -> !hasMissed(node, message))
+                    .toList();
+            if (!isQuorum(holders)) {
+                throw new AssertionError("%s%nclient %s receives message %d of %s on a quorate node at %d ms, but only"
+                                .formatted(
+                                        VIOLATION,
+                                        message.witness,
+                                        entry.getKey().counter(),
+                                        entry.getKey().sender(),
+                                        message.witnessedMs)
+                        + " %s of ring %d %s deliver it"
+                                .formatted(holders, message.ring.id().sequence(), message.ring.nodes()));
+            }
+            missed += holders.size() < message.ring.nodes().size() ? 1 : 0;
+        }
+        return missed;
+    }
+
+    private boolean hasMissed(final int node, final Message message) {
+        return !message.receivers.get(node)
+                && message.group.stream()
+                        .anyMatch(member -> member.nodeId() == node && isAfter(client(member), message.ring));
+    }
+
+    private static boolean isAfter(final Client client, final Ring ring) {
+        return client.ring.id().sequence() > ring.id().sequence();
+    }
+
+    private boolean isQuorum(final List<Integer> nodes) {
+        final int total = plan.votes.stream().mapToInt(Integer::intValue).sum();
+        final int votes = nodes.stream().mapToInt(node -> plan.votes.get(node - 1)).sum();
+        return 2 * votes > total || 2 * votes == total && plan.autoTieBreaker && nodes.contains(1);
+    }
+
+    private Client client(final ProcessId id) {
+        return clients.computeIfAbsent(id, _ -> new Client());
+    }
+}
