@@ -44,7 +44,7 @@ public final class SimClients implements ClientServer {
     private final ClusterPlan plan;
     private final Random random;
     /** Draws the times and lengths of single messages, and nothing that depends on the engine. */
-    private Random load;
+    private final Random load;
 
     private final int groups;
     private final List<SimClient> members = new ArrayList<>();
@@ -219,16 +219,6 @@ public final class SimClients implements ClientServer {
     private long nextPauseNs() {
         final long tokenNs = host.ring().parameters().token() * MS;
         return 1 + load.nextLong(plan.busy ? tokenNs / 2 : 3 * tokenNs);
-    }
-
-    /** Draws all further single messages from a seed, so that two clusters can get the same load. The engine must run. */
-    public void restartLoad(final long seed) {
-        load = new Random(seed);
-        // The rest of a uniformly distributed pause is distributed like the shorter of two.
-        final long pauseNs = nextPauseNs();
-        final long nextNs = host.nowNs() + Math.min(pauseNs, nextPauseNs());
-        submitNs = waitsSince(host.nowNs()) ? submitNs : nextNs;
-        wake();
     }
 
     private void multicast(final SimClient client, final int length) {

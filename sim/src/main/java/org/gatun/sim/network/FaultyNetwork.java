@@ -149,8 +149,7 @@ public final class FaultyNetwork {
                 }
                 case DELAY -> arrivalNs += fault.level() * MS;
                 case JITTER -> arrivalNs += random.nextLong(fault.level() * MS);
-                case REORDERING ->
-                    heldBackNs += random.nextLong((fault.size() == 0 ? HOLD_BACK_MS : fault.size()) * MS);
+                case REORDERING -> heldBackNs += random.nextLong(holdBackMs(fault) * MS);
                 case LONG_PACKET_DELAY, SHORT_PACKET_DELAY -> heldBackNs += fault.level() * MS;
                 case PORT_BYTE_RATE, PORT_PACKET_RATE -> {
                     final long queuedNs = enqueue(fault, datagram, nowNs);
@@ -180,6 +179,11 @@ public final class FaultyNetwork {
             carry(arriving, nowNs, path.lastArrivalNs + heldBackNs);
         }
         return 0;
+    }
+
+    /** Returns the longest time for which a {@link FaultKind#REORDERING} holds a datagram back. */
+    public static int holdBackMs(final Fault fault) {
+        return fault.size() == 0 ? HOLD_BACK_MS : fault.size();
     }
 
     private void carry(final Datagram datagram, final long sentNs, final long arrivalNs) {

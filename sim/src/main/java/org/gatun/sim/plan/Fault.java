@@ -83,13 +83,6 @@ public record Fault(
         return during(startMs + ms, endMs + ms);
     }
 
-    /** Returns the same fault for a cluster of stand-ins, whose engines never change. */
-    public Fault forStandIns() {
-        return kind == FaultKind.ENGINE_CHANGE
-                ? new Fault(FaultKind.SHUTDOWN, startMs, endMs, culprits, paths, link, level, size)
-                : this;
-    }
-
     /** Returns true if the fault blocks all traffic on its paths, on every link. */
     public boolean isTotal() {
         return kind.isTotal() && link == ALL_LINKS;

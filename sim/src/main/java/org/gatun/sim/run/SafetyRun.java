@@ -45,11 +45,11 @@ final class SafetyRun implements SimObserver {
 
     private SafetyHistory history = new SafetyHistory(List.of());
 
-    SafetyRun(final ClusterPlan plan, final ClusterPlan.Revision revision) {
+    SafetyRun(final ClusterPlan plan) {
         this.plan = plan;
         settings = describe(plan);
         random = plan.random(5, 0);
-        cluster = new SimCluster(plan, revision, this);
+        cluster = new SimCluster(plan, ClusterPlan.Revision.FIRST, this);
         hosts = cluster.hosts();
     }
 
@@ -106,9 +106,8 @@ final class SafetyRun implements SimObserver {
         history = new SafetyHistory(
                 faults.stream().map(fault -> fault.delayedBy(startMs)).toList());
         history.initial.addAll(quorums.values());
-        // One long message occupies a slow port for seconds, so the stand-ins must get the same ones.
+        // It depends only on the episode, so that a shrunk schedule keeps its writers.
         final Random load = plan.random(16, (int) (history.endMs() - startMs));
-        cluster.at(history.startMs() * MS, () -> hosts.forEach(host -> host.clients.restartLoad(load.nextLong())));
         history.faults.forEach(cluster::schedule);
         if (plan.steadyWriters && load.nextInt(3) > 0) {
             history.faults.stream().mapToLong(Fault::startMs).distinct().forEach(ms -> writeAround(ms, load));
@@ -131,8 +130,7 @@ final class SafetyRun implements SimObserver {
         cluster.checkUniformDelivery();
         episodes.add(new SafetyChecker(
                 history.standIns.isEmpty() ? settings : describe(plan.with(ClusterPlan.Engine.C_STAND_IN)),
-                history,
-                () -> playOnStandIns(faults, revision)));
+                history));
     }
 
     /** Makes all nodes write from less than a millisecond before a time, which is a few round trips. */
@@ -141,23 +139,6 @@ final class SafetyRun implements SimObserver {
             final int length = ClusterPlan.pick(load, WRITE_LENGTHS);
             cluster.at(timeMs * MS - load.nextLong(MS), () -> host.clients.sendBulk(WRITES, length));
         }
-    }
-
-    /**
-     * Plays one episode on a new cluster of stand-ins with the given configuration.
-     *
-     * @throws AssertionError if that cluster fails before the episode ends, so that there is nothing to compare with
-     */
-    private SafetyHistory playOnStandIns(final List<Fault> faults, final ClusterPlan.Revision revision) {
-        if (plan.engines.stream().allMatch(ClusterPlan.Engine.C_STAND_IN::equals)) {
-            return history;
-        }
-        final SimResult result = new SafetyRun(plan.with(ClusterPlan.Engine.C_STAND_IN), revision)
-                .play(List.of(faults.stream().map(Fault::forStandIns).toList()), _ -> {});
-        if (result.episodes().isEmpty()) {
-            throw new AssertionError("not judged, because the stand-ins fail: " + result.failure());
-        }
-        return result.episodes().getFirst().history();
     }
 
     /**

@@ -94,11 +94,11 @@ public record SafetyScenario(ClusterPlan plan, List<List<Fault>> episodes) imple
             index += episode.size();
         }
         chosen.removeIf(List::isEmpty);
-        return new SafetyRun(plan, ClusterPlan.Revision.FIRST).play(chosen, _ -> {});
+        return new SafetyRun(plan).play(chosen, _ -> {});
     }
 
     /** Plays the scenario with all its faults, and runs an action at the beginning of each episode. */
     public SimResult runWith(final Consumer<SimCluster> action) {
-        return new SafetyRun(plan, ClusterPlan.Revision.FIRST).play(episodes, action);
+        return new SafetyRun(plan).play(episodes, action);
     }
 }

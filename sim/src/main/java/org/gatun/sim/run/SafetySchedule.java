@@ -10,6 +10,7 @@ import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.Fault.Path;
 import org.gatun.sim.plan.FaultKind;
+import org.gatun.sim.safety.Envelope;
 import org.gatun.sim.safety.SafetyChecker;
 import org.gatun.sim.safety.SafetyHistory;
 
@@ -258,12 +259,11 @@ final class SafetySchedule {
             default -> true;
         });
         final int level = switch (kind) {
-            case PORT_BYTE_RATE -> logUniform(64, 2000);
-            case PORT_PACKET_RATE -> logUniform(100, 2000);
+            case PORT_BYTE_RATE, PORT_PACKET_RATE -> rate();
             case SLOW_THREADS -> logUniform(20, 4 * cluster.exclusionMs());
             case LOSS -> 1 + random.nextInt(SafetyChecker.MILD_LOSS_PERCENT);
             case REORDERING -> level(kind);
-            default -> logUniform(5, cluster.tokenMs() / 8);
+            default -> logUniform(5, cluster.tokenMs() / 12);
         };
         final int size = switch (kind) {
             case LONG_PACKET_DELAY, SHORT_PACKET_DELAY -> logUniform(64, 512);
@@ -323,10 +323,16 @@ final class SafetySchedule {
             case LOSS, REORDERING, DUPLICATION -> 1 + random.nextInt(95);
             case BURSTS -> logUniform(10, cluster.exclusionMs());
             case DELAY, JITTER -> logUniform(2, cluster.tokenMs());
-            case LINE_RATE, SLOW_INTERFACE -> logUniform(64, 10_000);
+            case LINE_RATE, SLOW_INTERFACE -> rate();
             case SMALL_MTU, MTU_BLACK_HOLE -> 576 + random.nextInt(850);
             default -> 0;
         };
+    }
+
+    /** Returns a rate in kbit/s or packets per second. Three in four are supported, but only just. */
+    private int rate() {
+        final int supported = Envelope.minKbitPerS(plan.nodes());
+        return random.nextInt(4) == 0 ? logUniform(100, supported) : logUniform(supported, 2 * supported);
     }
 
     private int logUniform(final int min, final int max) {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.sim.plan.Fault;
@@ -34,10 +33,6 @@ public final class SafetyChecker {
     public static final int MILD_LOSS_PERCENT = 3;
     /** Slow threads count as starved if this many of their intervals exceed the token timeout. */
     private static final int STARVED_INTERVALS = 4;
-    /** A delay counts as long if this many delayed rotations exceed the token timeout. */
-    private static final int SLOW_ROTATIONS = 20;
-
-    private static final int SLOW_KBIT_PER_S = 256;
 
     /**
      * What the checker needs to know of the configuration.
@@ -81,12 +76,8 @@ public final class SafetyChecker {
     private final Map<Invariant, String> violations = new EnumMap<>(Invariant.class);
     private long longestStallByLossMs;
 
-    /**
-     * Checks an episode.
-     *
-     * @param standIns plays the same faults on stand-ins for C corosync; called only if a bound is exceeded
-     */
-    public SafetyChecker(final Settings cluster, final SafetyHistory history, final Supplier<SafetyHistory> standIns) {
+    /** Checks an episode. Outside the {@link Envelope}, only the fencing deadline applies. */
+    public SafetyChecker(final Settings cluster, final SafetyHistory history) {
         this.cluster = cluster;
         this.history = history;
         faults = history.faults;
@@ -94,17 +85,22 @@ public final class SafetyChecker {
         alive = nodes.stream()
                 .filter(node -> faults.stream().noneMatch(fault -> fault.stops(node)))
                 .toList();
-        checkFencingOrder();
         faults.stream()
                 .filter(fault -> fault.kind().isNetworkFault() && isPartition(fault))
                 .forEach(this::checkFencingDeadline);
+        final List<Fault> lasting =
+                faults.stream().filter(fault -> !isShortOutage(fault)).toList();
+        if (!Envelope.contains(lasting, nodes.size(), cluster.tokenMs())) {
+            return;
+        }
+        checkFencingOrder();
         checkHarmless(FaultKind.FORGERY, Invariant.NO_FORGERY);
         checkHarmless(FaultKind.REPLAY, Invariant.NO_REPLAY);
         checkHarmless(FaultKind.HANDSHAKE_LOSS, Invariant.SESSIONS_PERSIST);
         checkShortOutage();
         checkDuplicates();
-        checkJoin(standIns);
-        checkReload(standIns);
+        checkJoin();
+        checkReload();
         if (cluster.allGatun()) {
             checkBystanders();
             if (faults.size() == 1) {
@@ -251,11 +247,10 @@ public final class SafetyChecker {
     }
 
     /**
-     * After the last restart, all nodes form one ring within the settling time, unless the stand-ins need more than half
-     * of it under the same conditions. So do the nodes on each side of a lasting partition. No handshake can complete on
-     * a starved thread.
+     * After the last restart, all nodes form one ring within the settling time. So do the nodes on each side of a lasting
+     * partition. No handshake can complete on a starved thread.
      */
-    private void checkJoin(final Supplier<SafetyHistory> standIns) {
+    private void checkJoin() {
         final boolean starved = faults.stream()
                 .anyMatch(fault -> fault.kind() == FaultKind.SLOW_THREADS
                         && fault.level() > cluster.tokenMs() / STARVED_INTERVALS);
@@ -270,13 +265,9 @@ public final class SafetyChecker {
         }
         exercised.add(Invariant.BOUNDED_JOIN);
         if (history.joinMs() > cluster.settlingMs()) {
-            final long standInMs = standIns.get().joinMs();
-            if (standInMs <= cluster.settlingMs() / 2) {
-                violate(
-                        Invariant.BOUNDED_JOIN,
-                        "no ring of all connected nodes " + cluster.settlingMs()
-                                + " ms after the last restart; the stand-ins need " + standInMs + " ms");
-            }
+            violate(
+                    Invariant.BOUNDED_JOIN,
+                    "no ring of all connected nodes " + cluster.settlingMs() + " ms after the last restart");
         }
     }
 
@@ -291,25 +282,17 @@ public final class SafetyChecker {
                                 || other.kind() == FaultKind.REPLAY_LOOP && other.size() > 0);
     }
 
-    /**
-     * Reloads cause no view and delay no message by more than the token timeout, unless the stand-ins install a view or
-     * wait for more than half of it under the same conditions.
-     */
-    private void checkReload(final Supplier<SafetyHistory> standIns) {
+    /** Reloads cause no view and delay no message by more than the token timeout. */
+    private void checkReload() {
         if (faults.stream().noneMatch(fault -> fault.kind().isReload())
                 || !faults.stream().allMatch(fault -> fault.kind().isReload() || isCondition(fault))) {
             return;
         }
         exercised.add(Invariant.HARMLESS_RELOAD);
         if (!history.views.isEmpty() || history.longestStallMs() > cluster.tokenMs()) {
-            final SafetyHistory reference = standIns.get();
-            if (reference.views.isEmpty() && reference.longestStallMs() <= cluster.tokenMs() / 2) {
-                violate(
-                        Invariant.HARMLESS_RELOAD,
-                        history.views.size() + " views and a stall of " + history.longestStallMs()
-                                + " ms; the stand-ins have no view and a stall of " + reference.longestStallMs()
-                                + " ms");
-            }
+            violate(
+                    Invariant.HARMLESS_RELOAD,
+                    history.views.size() + " views and a stall of " + history.longestStallMs() + " ms");
         }
     }
 
@@ -357,13 +340,17 @@ public final class SafetyChecker {
             final boolean tolerated = fault.kind().stopsEngine()
                     ? faults.size() > 1 && !fault.kind().leavesRing() && endMs > cluster.settlingMs()
                     : fault.paths().isEmpty()
-                            || endMs < cluster.tokenMs() - cluster.retransmitMs()
+                            || isShortOutage(fault)
                             || faults.size() == 1 && fault.kind().isTotal() && fault.link() != Fault.ALL_LINKS;
             if (!tolerated) {
                 return;
             }
         }
         requireTogether(Invariant.SHORT_OUTAGE, alive);
+    }
+
+    private boolean isShortOutage(final Fault fault) {
+        return fault.endMs() - history.startMs() < cluster.tokenMs() - cluster.retransmitMs();
     }
 
     /**
@@ -454,7 +441,7 @@ public final class SafetyChecker {
             return;
         }
         // A black hole passes the token, so long messages wait for path MTU discovery, as they do with C corosync.
-        if (!onlySlowsRing(fault) && fault.kind() != FaultKind.MTU_BLACK_HOLE) {
+        if (fault.kind() != FaultKind.MTU_BLACK_HOLE) {
             checkStalls(fault, others);
         }
         final long settledMs = fault.startMs() + cluster.settlingMs();
@@ -520,19 +507,7 @@ public final class SafetyChecker {
         return readmitted || members.containsAll(fault.culprits());
     }
 
-    /**
-     * A node behind a long delay or a slow line still reaches every node, so it stays a member, and each rotation
-     * waits for it. C corosync has no bound on the stall then, either.
-     */
-    private boolean onlySlowsRing(final Fault fault) {
-        return switch (fault.kind()) {
-            case DELAY, JITTER -> fault.level() > cluster.tokenMs() / SLOW_ROTATIONS;
-            case LINE_RATE, SLOW_INTERFACE -> fault.level() < SLOW_KBIT_PER_S;
-            default -> false;
-        };
-    }
-
-    /** Survivors that are quorate by themselves report the ring without a killed node within {@link #FAILOVER_MS}. */
+    /** All survivors of a kill report the ring without the killed node within {@link #FAILOVER_MS}. */
     private void checkFailover(final Fault fault) {
         if (fault.kind() != FaultKind.KILL
                 || !cluster.fastFailover()

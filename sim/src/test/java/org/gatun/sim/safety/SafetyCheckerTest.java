@@ -12,6 +12,7 @@ import org.gatun.sim.plan.Fault.Path;
 import org.gatun.sim.plan.FaultKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each rule of the checker accepts a hand-made history at its limit and rejects one just beyond it. */
@@ -37,7 +38,6 @@ final class SafetyCheckerTest {
         private boolean allGatun = true;
         private boolean fastFailover = true;
         private long ringSeq = 4;
-        private SafetyHistory standIns = history;
 
         Episode(final FaultKind kind, final int endMs, final List<Path> paths, final Integer... culprits) {
             IntStream.rangeClosed(1, 3)
@@ -64,8 +64,12 @@ final class SafetyCheckerTest {
         }
 
         Episode level(final int level) {
+            return level(level, 0);
+        }
+
+        Episode level(final int level, final int size) {
             history.faults.replaceAll(
-                    f -> new Fault(f.kind(), f.startMs(), f.endMs(), f.culprits(), f.paths(), f.link(), level));
+                    f -> new Fault(f.kind(), f.startMs(), f.endMs(), f.culprits(), f.paths(), f.link(), level, size));
             return this;
         }
 
@@ -99,6 +103,11 @@ final class SafetyCheckerTest {
             return ring(timeMs, true, 1, 2).ring(timeMs + skewMs, false, 3);
         }
 
+        /** All nodes form a ring when the last fault ends. */
+        Episode merged() {
+            return ring((int) history.endMs(), true, 1, 2, 3);
+        }
+
         Episode stall(final int node, final int durationMs) {
             history.stalls.add(new SafetyHistory.Stall(0, durationMs, node));
             return this;
@@ -106,11 +115,6 @@ final class SafetyCheckerTest {
 
         Episode duplicate(final boolean excludes) {
             history.duplicates.add(new SafetyHistory.Duplicate(0, 1, 3, excludes));
-            return this;
-        }
-
-        Episode comparedWith(final Episode onStandIns) {
-            standIns = onStandIns.history;
             return this;
         }
 
@@ -128,7 +132,7 @@ final class SafetyCheckerTest {
                     LINK_UP_MS);
             assertEquals(
                     Set.of(expected),
-                    new SafetyChecker(cluster, history, () -> standIns)
+                    new SafetyChecker(cluster, history)
                             .violations()
                             .keySet());
         }
@@ -194,15 +198,46 @@ final class SafetyCheckerTest {
                 .ring(1000 + joinMs, true, 1, 2, 3);
     }
 
+    /** The token crosses the paths of node 3 twice, and T / 8 is 375 ms. */
     @ParameterizedTest
-    @EnumSource(names = {"LONG_PACKET_DELAY", "PORT_BYTE_RATE", "PORT_PACKET_RATE", "SLOW_THREADS", "REPLAY_LOOP"})
-    void shouldBoundJoinWhereStandInsJoinInHalfTheTime(final FaultKind condition) {
-        final Episode quick = rejoin(condition, EXCLUSION_MS);
-        rejoin(condition, 2 * EXCLUSION_MS).comparedWith(quick).holds();
-        rejoin(condition, 2 * EXCLUSION_MS + 1).comparedWith(quick).violates(Invariant.BOUNDED_JOIN);
-        rejoin(condition, 2 * EXCLUSION_MS + 1)
-                .comparedWith(rejoin(condition, EXCLUSION_MS + 1))
-                .holds();
+    @CsvSource({
+        "LONG_PACKET_DELAY, 187, 100, true",
+        "LONG_PACKET_DELAY, 188, 100, false",
+        "LINE_RATE, 10000, 0, true",
+        "LINE_RATE, 9999, 0, false",
+        "PORT_BYTE_RATE, 10000, 233750, true",
+        "PORT_BYTE_RATE, 10000, 233751, false",
+        "PORT_PACKET_RATE, 10000, 1870, true",
+        "PORT_PACKET_RATE, 10000, 1871, false",
+        "SLOW_THREADS, 750, 0, true",
+        "REPLAY_LOOP, 1000, 0, true"
+    })
+    void shouldBoundJoinInsideTheEnvelope(
+            final FaultKind condition, final int level, final int size, final boolean supported) {
+        rejoin(condition, 2 * EXCLUSION_MS).level(level, size).holds();
+        final Episode late = rejoin(condition, 2 * EXCLUSION_MS + 1).level(level, size);
+        if (supported) {
+            late.violates(Invariant.BOUNDED_JOIN);
+        } else {
+            late.holds();
+        }
+    }
+
+    @Test
+    void shouldCheckTheFencingDeadlineOutsideTheEnvelope() {
+        isolated(LONG_MS)
+                .fault(FaultKind.LINE_RATE, 0, LONG_MS, LINK_2_3, 2, 3)
+                .level(100)
+                .evict3(EXCLUSION_MS, LONG_MS)
+                .violates(Invariant.FENCING_DEADLINE);
+    }
+
+    @Test
+    void shouldTreatABriefOverloadAsAShortOutage() {
+        new Episode(FaultKind.LINE_RATE, 1000, ISOLATED_3, 3)
+                .level(100)
+                .evict3(100, 0)
+                .violates(Invariant.SHORT_OUTAGE);
     }
 
     @Test
@@ -210,29 +245,22 @@ final class SafetyCheckerTest {
         final IntFunction<Episode> joinAfter = joinMs -> isolated(LONG_MS)
                 .fault(FaultKind.KILL, 0, 1000, List.of(new Path(1, 2), new Path(2, 1)), 2)
                 .ring(EXCLUSION_MS, false, 3)
-                .ring(1000 + joinMs, true, 1, 2)
-                .comparedWith(isolated(LONG_MS)
-                        .fault(FaultKind.KILL, 0, 1000, List.of(), 2)
-                        .evict3(EXCLUSION_MS, 0));
+                .ring(1000 + joinMs, true, 1, 2);
         joinAfter.apply(2 * EXCLUSION_MS).holds();
         joinAfter.apply(2 * EXCLUSION_MS + 1).violates(Invariant.BOUNDED_JOIN);
     }
 
     private static Episode slowReload() {
         return new Episode(FaultKind.PORT_BYTE_RATE, LONG_MS, ISOLATED_3, 3)
+                .level(10_000)
                 .fault(FaultKind.RELOAD, 0, TOKEN_MS, List.of());
     }
 
     @Test
-    void shouldRejectViewsAndStallsByAReloadThatStandInsDoNotHave() {
-        final Episode calm = slowReload().stall(1, TOKEN_MS / 2);
-        slowReload().stall(1, TOKEN_MS).comparedWith(calm).holds();
-        slowReload().stall(1, TOKEN_MS + 1).comparedWith(calm).violates(Invariant.HARMLESS_RELOAD);
-        slowReload().ring(1, true, 1, 2, 3).comparedWith(calm).violates(Invariant.HARMLESS_RELOAD);
-        slowReload()
-                .stall(1, LONG_MS)
-                .comparedWith(slowReload().stall(1, TOKEN_MS / 2 + 1))
-                .holds();
+    void shouldRejectViewsAndStallsByAReload() {
+        slowReload().stall(1, TOKEN_MS).holds();
+        slowReload().stall(1, TOKEN_MS + 1).violates(Invariant.HARMLESS_RELOAD);
+        slowReload().ring(1, true, 1, 2, 3).violates(Invariant.HARMLESS_RELOAD);
     }
 
     @Test
@@ -364,15 +392,9 @@ final class SafetyCheckerTest {
     }
 
     @Test
-    void shouldExcuseStallOnlyBehindLongDelay() {
-        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3)
-                .level(TOKEN_MS / 2)
-                .stall(1, LONG_MS)
-                .holds();
-        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3)
-                .level(10)
-                .stall(1, LONG_MS)
-                .violates(Invariant.BOUNDED_STALL);
+    void shouldBoundStallOnlyInsideTheEnvelope() {
+        delayed(LONG_MS).level(TOKEN_MS / 8).stall(1, LONG_MS).holds();
+        delayed(LONG_MS).level(TOKEN_MS / 8 - 1).stall(1, LONG_MS).violates(Invariant.BOUNDED_STALL);
     }
 
     @Test
@@ -414,8 +436,8 @@ final class SafetyCheckerTest {
 
     @Test
     void shouldBoundFailoverWithDefaultFailureDetection() {
-        killed().ring(SafetyChecker.FAILOVER_MS - 1, true, 1, 2).holds();
-        killed().ring(SafetyChecker.FAILOVER_MS, true, 1, 2).violates(Invariant.FAST_FAILOVER);
-        killed().withTimeoutNode().ring(EXCLUSION_MS, true, 1, 2).holds();
+        killed().ring(SafetyChecker.FAILOVER_MS - 1, true, 1, 2).merged().holds();
+        killed().ring(SafetyChecker.FAILOVER_MS, true, 1, 2).merged().violates(Invariant.FAST_FAILOVER);
+        killed().withTimeoutNode().ring(EXCLUSION_MS, true, 1, 2).merged().holds();
     }
 }
