@@ -19,7 +19,7 @@ public final class ClusterPlan implements Cloneable {
     private static final List<String> CIPHERS = List.of("aes256", "aes256", "aes192", "aes128", "none");
     private static final List<String> HASHES = List.of("sha256", "sha256", "md5", "sha1", "sha384", "sha512");
     private static final List<String> COMPRESSIONS = List.of("zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd");
-    private static final List<Integer> SHORT_REKEY_INTERVALS_S = List.of(1, 3, 10, 30);
+    private static final List<Integer> SHORT_REKEY_INTERVALS_S = List.of(1, 3, 10, 10, 30, 30);
     private static final int KEY_CHARACTERS = 128;
 
     /** The kind of engine that runs on a node. */
@@ -133,10 +133,13 @@ public final class ClusterPlan implements Cloneable {
         return encrypted && !engines.contains(Engine.C_STAND_IN) && random(8, 0).nextInt(5) == 0;
     }
 
-    /** Returns a node's rekey interval in seconds. In a third of the plans, all nodes have the default. */
+    /**
+     * Returns a node's rekey interval in seconds. Handshakes are the main cost of a run, so in three of four plans
+     * all nodes have the default.
+     */
     public int rekeyIntervalS(final int node) {
         final Random random = random(9, node);
-        return !encrypted || random(9, 0).nextInt(3) == 0 || random.nextInt(3) == 0
+        return !encrypted || random(9, 0).nextInt(4) > 0 || random.nextInt(3) == 0
                 ? SessionSettings.DEFAULT.rekeyIntervalS()
                 : pick(random, SHORT_REKEY_INTERVALS_S);
     }
