@@ -103,6 +103,7 @@ public final class SafetyChecker {
         checkReload();
         if (cluster.allGatun()) {
             checkBystanders();
+            checkExits();
             if (faults.size() == 1) {
                 checkMostVotes(faults.getFirst());
                 checkProgress(faults.getFirst());
@@ -507,11 +508,40 @@ public final class SafetyChecker {
         return readmitted || members.containsAll(fault.culprits());
     }
 
-    /** All survivors of a kill report the ring without the killed node within {@link #FAILOVER_MS}. */
+    /**
+     * If the survivors of a kill have no quorum, they keep the old one for a token timeout, as they do with C corosync. The
+     * rule ends at the first restart, and at any other fault that may cost the quorum.
+     */
+    private void checkExits() {
+        long untilMs = Long.MAX_VALUE;
+        for (final Fault fault : faults) {
+            final boolean leaves = fault.kind().leavesRing();
+            final boolean noticed = leaves || fault.kind() == FaultKind.KILL && cluster.fastFailover();
+            final List<Integer> survivors = nodes.stream()
+                    .filter(node -> faults.stream().noneMatch(f -> f.stops(node) && f.startMs() <= fault.startMs()))
+                    .toList();
+            if (!fault.kind().stopsEngine() || leaves && !isMajority(survivors)) {
+                untilMs = Math.min(untilMs, fault.startMs());
+            } else if (!noticed || !isMajority(survivors)) {
+                untilMs = Math.min(untilMs, fault.startMs() + cluster.tokenMs());
+            }
+            untilMs = Math.min(untilMs, fault.endMs());
+        }
+        if (!isQuorum(alive) && untilMs > history.startMs()) {
+            exercised.add(Invariant.HARMLESS_EXIT);
+        }
+        for (final Quorum quorum : history.quorums) {
+            if (!quorum.quorate() && !quorum.members().isEmpty() && quorum.timeMs() < untilMs) {
+                violate(Invariant.HARMLESS_EXIT, "node " + quorum.node() + " loses quorum" + at(quorum.timeMs()));
+            }
+        }
+    }
+
+    /** If the survivors of a kill have a quorum, all report their ring within {@link #FAILOVER_MS}. */
     private void checkFailover(final Fault fault) {
         if (fault.kind() != FaultKind.KILL
                 || !cluster.fastFailover()
-                || !cluster.twoNode() && 2 * votes(alive) <= votes(nodes) + (cluster.device() ? 1 : 0)
+                || !isQuorum(alive)
                 || fault.endMs() - fault.startMs() < FAILOVER_MS) {
             return;
         }
@@ -558,6 +588,10 @@ public final class SafetyChecker {
 
     private boolean isQuorum(final List<Integer> members) {
         return cluster.twoNode() || 2 * votes(members) + (cluster.device() ? 1 : 0) > votes(nodes);
+    }
+
+    private boolean isMajority(final List<Integer> members) {
+        return 2 * votes(members) > votes(nodes);
     }
 
     private int votes(final List<Integer> members) {

@@ -435,6 +435,27 @@ final class SafetyCheckerTest {
     }
 
     @Test
+    void shouldKeepTheQuorumForATokenTimeoutAfterAnExitThatCostsIt() {
+        killed().votes(1, 1, 2).ring(TOKEN_MS, false, 1, 2).merged().holds();
+        killed().votes(1, 1, 2).ring(TOKEN_MS - 1, false, 1, 2).merged().violates(Invariant.HARMLESS_EXIT);
+        new Episode(FaultKind.SHUTDOWN, LONG_MS, ISOLATED_3, 3)
+                .votes(1, 1, 2)
+                .ring(1, false, 1, 2)
+                .merged()
+                .holds();
+    }
+
+    @Test
+    void shouldCountTheTokenTimeoutFromTheExitThatCostsTheQuorum() {
+        final IntFunction<Episode> aloneAfter = ms -> killed().ring(50, true, 1, 2)
+                .fault(FaultKind.KILL, 5000, LONG_MS, List.of(new Path(1, 2), new Path(2, 1)), 2)
+                .ring(5000 + ms, false, 1)
+                .merged();
+        aloneAfter.apply(TOKEN_MS).holds();
+        aloneAfter.apply(TOKEN_MS - 1).violates(Invariant.HARMLESS_EXIT);
+    }
+
+    @Test
     void shouldBoundFailoverWithDefaultFailureDetection() {
         killed().ring(SafetyChecker.FAILOVER_MS - 1, true, 1, 2).merged().holds();
         killed().ring(SafetyChecker.FAILOVER_MS, true, 1, 2).merged().violates(Invariant.FAST_FAILOVER);
