@@ -44,6 +44,9 @@ public final class SimCommand implements Callable<Integer> {
                     + " scheduled faults, and checks every view against the guarantees.")
     private boolean safety;
 
+    @Option(names = "--racks", description = "With --safety, runs rings of 16 to 128 nodes in which racks fail.")
+    private boolean racks;
+
     @Option(
             names = "--engine",
             paramLabel = "ENGINE",
@@ -139,6 +142,9 @@ public final class SimCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "--engine needs --safety, which takes no --load, --diagrams, --diagram or --scale");
         }
+        if (racks && (!safety || engine != null)) {
+            throw new ParameterException(spec.commandLine(), "--racks needs --safety, and takes no --engine");
+        }
         SimLog.off();
         final long endNs = System.nanoTime() + (long) (minutes * 60e9);
 
@@ -155,7 +161,7 @@ public final class SimCommand implements Callable<Integer> {
             sizes.forEach(nodes -> System.out.println(ScalabilitySimulation.of(nodes)));
             return 0;
         }
-        final SimRunner runner = safety ? SimRunner.safety(engine, System.out) : SimRunner.random(load, System.out);
+        final SimRunner runner = racks ? SimRunner.racks(System.out) : safety ? SimRunner.safety(engine, System.out) : SimRunner.random(load, System.out);
         runner.traces = traces;
         runner.diagrams = diagrams;
         runner.faults = faults;

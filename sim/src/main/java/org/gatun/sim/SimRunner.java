@@ -70,6 +70,11 @@ final class SimRunner {
                 out);
     }
 
+    /** Returns a runner of {@link SafetyScenario#ofRacks}. */
+    static SimRunner racks(final PrintStream out) {
+        return new SimRunner(SafetyScenario::ofRacks, " --safety --racks", out);
+    }
+
     /**
      * Runs at least {@code seeds} seeds, and continues until {@link System#nanoTime} reaches {@code endNs}.
      *

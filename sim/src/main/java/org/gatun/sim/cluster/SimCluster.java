@@ -250,7 +250,7 @@ public final class SimCluster {
                 if (fault.kind().isNetworkFault()) {
                     network.impair(fault);
                 } else {
-                    host(fault.culprits().getFirst()).begin(fault);
+                    fault.culprits().forEach(node -> host(node).begin(fault));
                 }
             }
         }

@@ -124,7 +124,7 @@ public final class WireMonitor {
 
     /** Parses a knet header: version 1, type, sender and a zero byte. */
     private static int type(final byte[] header, final int sender) {
-        return header[0] == 1 && header[2] == 0 && header[3] == sender && header[4] == 0
+        return header[0] == 1 && header[2] == 0 && header[3] == (byte) sender && header[4] == 0
                 ? Byte.toUnsignedInt(header[1])
                 : NOT_LEGACY;
     }

@@ -150,7 +150,7 @@ public final class ClusterPlan implements Cloneable {
 
     /** Returns the node id for an {@link #address}. */
     public static int node(final InetAddress address) {
-        return address.getAddress()[3];
+        return Byte.toUnsignedInt(address.getAddress()[3]);
     }
 
     /** Returns the maximum number of links. Each odd revision adds a spare link, and the next removes it. */
@@ -240,6 +240,7 @@ public final class ClusterPlan implements Cloneable {
                 + (isKnet() ? ", " + links + " " + linkMode + " knet links" : ", udpu")
                 + (encrypted ? ", encrypted" : "")
                 + (tokenMs == 0 ? "" : ", token " + tokenMs)
+                + (tokenGrows || tokenMs != 0 ? "" : ", token_coefficient 0")
                 + (failRecv == FAIL_RECV ? "" : ", fail_recv_const " + failRecv)
                 + (firstSeq == 0 ? "" : ", first seq " + firstSeq)
                 + (load != null ? ", load " + load : busy ? ", busy" : "")

@@ -1,13 +1,14 @@
 package org.gatun.sim.plan;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
  * One scheduled fault. Times are milliseconds of the cluster's virtual clock.
  *
- * @param culprits the faulty node, or both ends of the faulty link; empty if the fault is wider, as a partition is
+ * @param culprits the faulty node or rack, or both ends of the faulty link; empty if the fault is wider, as a partition is
  * @param paths the impaired directions; all of a node's if it is paused or stopped
  * @param link the knet link that is impaired while others work, or {@link #ALL_LINKS}
  * @param level the kind's parameter: percent of datagrams for loss, reordering and duplication, and per mille for
@@ -31,12 +32,24 @@ public record Fault(
     /** The end of a fault that lasts until it is ended explicitly. */
     public static final long OPEN = Long.MAX_VALUE;
 
+    private static final int PATHS_SHOWN = 60;
+
     /** One direction between two nodes. */
-    public record Path(int from, int to) {
+    public record Path(int from, int to) implements Comparable<Path> {
+        @Override
+        public int compareTo(final Path other) {
+            return from != other.from ? Integer.compare(from, other.from) : Integer.compare(to, other.to);
+        }
+
         @Override
         public String toString() {
             return from + ">" + to;
         }
+    }
+
+    /** Sorts the paths, of which a large ring has thousands. */
+    public Fault {
+        paths = paths.stream().sorted().toList();
     }
 
     public Fault(
@@ -90,12 +103,16 @@ public record Fault(
 
     /** Returns true if either direction between two nodes is impaired. */
     public boolean separates(final int a, final int b) {
-        return paths.contains(new Path(a, b)) || paths.contains(new Path(b, a));
+        return impairs(a, b) || impairs(b, a);
+    }
+
+    private boolean impairs(final int from, final int to) {
+        return Collections.binarySearch(paths, new Path(from, to)) >= 0;
     }
 
     /** Returns true if every impaired path is also impaired in the reverse direction. */
     public boolean isSymmetric() {
-        return paths.stream().allMatch(path -> paths.contains(new Path(path.to(), path.from())));
+        return paths.stream().allMatch(path -> impairs(path.to(), path.from()));
     }
 
     public boolean stops(final int node) {
@@ -107,7 +124,11 @@ public record Fault(
         return kind
                 + (level == 0 ? "" : " (" + level + (size == 0 ? "" : ", size " + size) + ")")
                 + (endMs == OPEN || endMs == startMs ? "" : " for " + (endMs - startMs) + " ms")
-                + (kind.isNetworkFault() ? " on " + paths : culprits.isEmpty() ? "" : " of node " + culprits.getFirst())
+                + (kind.isNetworkFault() && paths.size() <= PATHS_SHOWN
+                        ? " on " + paths
+                        : (kind.isNetworkFault() ? " on " + paths.size() + " paths" : "")
+                                + (culprits.size() == 1 ? " of node " + culprits.getFirst() : "")
+                                + (culprits.size() > 1 ? " of nodes " + culprits : ""))
                 + (link == ALL_LINKS ? "" : ", link " + link + " only");
     }
 }

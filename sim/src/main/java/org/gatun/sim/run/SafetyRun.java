@@ -81,7 +81,7 @@ final class SafetyRun implements SimObserver {
         final String error = SimResult.errorOf(() -> {
             for (final SimHost host : hosts) {
                 host.start();
-                cluster.run(random.nextInt(3) == 0 ? random.nextInt(settings.tokenMs()) : 0);
+                cluster.run(random.nextInt(Math.max(3, plan.nodes() / 2)) == 0 ? random.nextInt(settings.tokenMs()) : 0);
             }
             awaitStableRing();
             for (final List<Fault> faults : schedule) {

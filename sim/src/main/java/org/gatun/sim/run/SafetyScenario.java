@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.gatun.sim.cluster.SimCluster;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
@@ -21,6 +22,8 @@ import org.gatun.sim.safety.SafetyChecker;
  */
 public record SafetyScenario(ClusterPlan plan, List<List<Fault>> episodes) implements Scenario {
     private static final int GENERAL_EPISODES = 6;
+    private static final int RACK_EPISODES = 2;
+    private static final List<Integer> LARGE_SIZES = List.of(16, 16, 16, 16, 20, 20, 24, 24, 32, 32, 48, 64, 128);
     private static final List<Integer> LINK_COUNTS = List.of(0, 0, 0, 1, 1, 1, 2, 2, 3);
     private static final List<String> LINK_MODES = List.of("passive", "passive", "active", "rr");
 
@@ -49,6 +52,21 @@ public record SafetyScenario(ClusterPlan plan, List<List<Fault>> episodes) imple
         plan.twoNode = twoNode && !plan.device;
         plan.autoTieBreaker = tieBreaker && !plan.device;
         return plan;
+    }
+
+    /**
+     * Returns the scenario of a seed in which racks fail: 16 to 128 Gatun nodes with {@code token_coefficient: 0}. The
+     * cost grows with the cube of the size, so most rings are small.
+     */
+    public static SafetyScenario ofRacks(final long seed) {
+        final Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+        final ClusterPlan plan = new ClusterPlan(seed, ClusterPlan.pick(random, LARGE_SIZES));
+        plan.tokenGrows = false;
+        plan.links = random.nextInt(2);
+        plan.steadyWriters = true;
+        final SafetySchedule schedule = new SafetySchedule(plan, SafetyRun.describe(plan), random);
+        return new SafetyScenario(
+                plan, Stream.generate(schedule::generateRackFailure).limit(RACK_EPISODES).toList());
     }
 
     /** Returns the episodes that a plan's seed generates. */

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiPredicate;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
@@ -66,6 +67,9 @@ final class SafetySchedule {
 
     private static final List<FaultKind> STOPS =
             List.of(FaultKind.KILL, FaultKind.KILL, FaultKind.KILL_NOTICE_LOST, FaultKind.SHUTDOWN);
+
+    private static final List<FaultKind> RACK_OUTAGES =
+            List.of(FaultKind.CUT, FaultKind.CUT, FaultKind.CUT, FaultKind.CRASH, FaultKind.KILL, FaultKind.PAUSE);
 
     private final ClusterPlan plan;
     private final SafetyChecker.Settings cluster;
@@ -213,6 +217,42 @@ final class SafetySchedule {
         }
         faults.add(Fault.ofPaths(FaultKind.CUT, paths((from, to) -> side.contains(from) != side.contains(to)), 0, 0)
                 .during(cutMs, endMs));
+        return List.copyOf(faults);
+    }
+
+    /**
+     * Returns the failure of a rack, or of two that overlap. Racks hold consecutive node ids or every n-th. A third of the
+     * networks have the slowest supported ports.
+     */
+    List<Fault> generateRackFailure() {
+        final int racks = 3 + random.nextInt(6);
+        final boolean striped = random.nextBoolean();
+        final IntUnaryOperator rackOf = node -> striped ? node % racks : (node - 1) * racks / plan.nodes();
+        final int first = random.nextInt(racks);
+        final List<Fault> faults = new ArrayList<>();
+        for (int i = random.nextInt(4) == 0 ? 1 : 0; i >= 0; i--) {
+            final int rack = (first + i) % racks;
+            final int peer = (rack + 1) % racks;
+            final FaultKind kind = ClusterPlan.pick(random, RACK_OUTAGES);
+            final boolean onePeer = kind == FaultKind.CUT && random.nextInt(3) == 0;
+            final BiPredicate<Integer, Integer> outbound = (from, to) -> rackOf.applyAsInt(from) == rack
+                    && (onePeer ? rackOf.applyAsInt(to) == peer : rackOf.applyAsInt(to) != rack);
+            final List<Integer> culprits = IntStream.rangeClosed(1, plan.nodes())
+                    .filter(node -> rackOf.applyAsInt(node) == rack || onePeer && rackOf.applyAsInt(node) == peer)
+                    .boxed()
+                    .toList();
+            final List<Path> paths = paths((from, to) -> outbound.test(from, to) || outbound.test(to, from));
+            final int startMs = faults.isEmpty() ? 0 : random.nextInt(cluster.exclusionMs());
+            final int lengthMs = 1 + random.nextInt(random.nextBoolean() ? cluster.tokenMs() : 3 * cluster.exclusionMs());
+            faults.add(new Fault(kind, startMs, startMs + lengthMs, culprits, paths, Fault.ALL_LINKS, 0));
+        }
+        if (random.nextInt(3) == 0) {
+            final int kbitPerS = Envelope.minKbitPerS(plan.nodes());
+            // The queues of all ports together hold a tenth of the token timeout.
+            final int queueBytes = kbitPerS / Byte.SIZE * (cluster.tokenMs() / 10 / plan.nodes());
+            faults.add(Fault.ofPaths(FaultKind.PORT_BYTE_RATE, paths((_, _) -> true), kbitPerS, queueBytes)
+                    .during(0, new SafetyHistory(faults).endMs() + cluster.settlingMs()));
+        }
         return List.copyOf(faults);
     }
 

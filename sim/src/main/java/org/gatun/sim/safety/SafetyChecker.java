@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
@@ -409,7 +410,7 @@ public final class SafetyChecker {
     private void checkMostVotes(final Fault fault) {
         final List<List<Integer>> best = bestCliques((a, b) -> !fault.separates(a, b));
         // A paused node forms no ring, whatever its votes.
-        best.removeIf(clique -> fault.kind() == FaultKind.PAUSE && clique.containsAll(fault.culprits()));
+        best.removeIf(clique -> fault.kind() == FaultKind.PAUSE && !Collections.disjoint(clique, fault.culprits()));
         if (!fault.isTotal()
                 || fault.endMs() - fault.startMs() < cluster.settlingMs()
                 || best.isEmpty()
@@ -537,9 +538,10 @@ public final class SafetyChecker {
         }
     }
 
-    /** If the survivors of a kill have a quorum, all report their ring within {@link #FAILOVER_MS}. */
+    /** If the survivors of one kill have a quorum, all report their ring within {@link #FAILOVER_MS}. */
     private void checkFailover(final Fault fault) {
         if (fault.kind() != FaultKind.KILL
+                || fault.culprits().size() > 1
                 || !cluster.fastFailover()
                 || !isQuorum(alive)
                 || fault.endMs() - fault.startMs() < FAILOVER_MS) {
@@ -569,21 +571,37 @@ public final class SafetyChecker {
     /** Returns the fully connected sets of live nodes that have the most votes. */
     private List<List<Integer>> bestCliques(final BiPredicate<Integer, Integer> reach) {
         final List<List<Integer>> best = new ArrayList<>();
-        for (int subset = 1; subset < 1 << alive.size(); subset++) {
-            final int bits = subset;
-            final List<Integer> clique = IntStream.range(0, alive.size())
-                    .filter(i -> (bits >> i & 1) != 0)
-                    .mapToObj(alive::get)
-                    .toList();
-            final int gain = best.isEmpty() ? 1 : votes(clique) - votes(best.getFirst());
-            if (gain >= 0 && clique.stream().allMatch(a -> clique.stream().allMatch(b -> reach.test(a, b)))) {
-                if (gain > 0) {
-                    best.clear();
-                }
-                best.add(clique);
-            }
+        if (!alive.isEmpty()) {
+            addBestCliques(List.of(), alive, reach, best);
         }
         return best;
+    }
+
+    /** Extends a clique by the Bron-Kerbosch algorithm with a pivot. A clique with the most votes is maximal. */
+    private void addBestCliques(
+            final List<Integer> clique,
+            final List<Integer> candidates,
+            final BiPredicate<Integer, Integer> reach,
+            final List<List<Integer>> best) {
+        if (candidates.isEmpty()) {
+            best.removeIf(other -> votes(other) < votes(clique));
+            if (best.isEmpty() || votes(best.getFirst()) == votes(clique)) {
+                best.add(clique.stream().sorted().toList());
+            }
+            return;
+        }
+        final int pivot = candidates.getFirst();
+        final List<Integer> left = new ArrayList<>(candidates);
+        for (final Integer node : candidates) {
+            if (node == pivot || !reach.test(node, pivot)) {
+                left.remove(node);
+                addBestCliques(
+                        Stream.concat(clique.stream(), Stream.of(node)).toList(),
+                        left.stream().filter(other -> reach.test(node, other)).toList(),
+                        reach,
+                        best);
+            }
+        }
     }
 
     private boolean isQuorum(final List<Integer> members) {
