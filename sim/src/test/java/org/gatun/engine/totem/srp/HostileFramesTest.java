@@ -242,9 +242,13 @@ final class HostileFramesTest {
      * Each node's lists are filled with different forged node ids. The nodes must neither keep them nor keep exchanging
      * them.
      */
-    @Test
-    void shouldConvergeWhenForgedJoinsFillTheLists() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldConvergeWhenForgedJoinsFillTheLists(final boolean usesLinkState) {
         try (ScriptedRing cluster = new ScriptedRing(8, RingSettings.ofThreeNodes())) {
+            if (!usesLinkState) {
+                cluster.withoutLinkState();
+            }
             cluster.form(1, 2, 3, 4, 5, 6, 7, 8);
             final int from = cluster.wire.size();
             for (final ScriptedNode node : cluster.nodes) {
