@@ -28,7 +28,9 @@ public final class SafetyChecker {
      * drift.
      */
     public static final int SLACK_MS = 250;
-    /** Maximum number of views that one node may install during one intermittent fault. */
+    /** Maximum number of views that one node may install for one outage. */
+    public static final int VIEWS_PER_OUTAGE = 2;
+    /** Maximum number of views that one node may install during a partial fault, such as random loss. */
     public static final int VIEWS_MAX = 8;
     /** The loss in percent up to which a node must be admitted. */
     public static final int MILD_LOSS_PERCENT = 3;
@@ -447,15 +449,12 @@ public final class SafetyChecker {
             checkStalls(fault, others);
         }
         final long settledMs = fault.startMs() + cluster.settlingMs();
-        if (fault.endMs() <= settledMs) {
-            return;
-        }
         exercised.add(Invariant.VIEWS_SETTLE);
         for (final int node : others) {
             final List<View> views = history.views.stream()
                     .filter(view -> view.node() == node && view.timeMs() < fault.endMs())
                     .toList();
-            if (views.size() > VIEWS_MAX
+            if (views.size() > maxViews(fault)
                     || fault.isTotal() && !views.isEmpty() && views.getLast().timeMs() > settledMs) {
                 violate(
                         Invariant.VIEWS_SETTLE,
@@ -463,6 +462,18 @@ public final class SafetyChecker {
                                 + at(views.getLast().timeMs()));
             }
         }
+    }
+
+    /** Each stopped engine is an outage of its own, and so is each burst that can outlast the token with its knet link. */
+    private long maxViews(final Fault fault) {
+        if (fault.isTotal()) {
+            return (long) VIEWS_PER_OUTAGE * (fault.kind().stopsEngine() ? fault.culprits().size() : 1);
+        }
+        if (fault.kind() == FaultKind.BURSTS
+                && fault.level() + cluster.linkUpMs() >= cluster.tokenMs() - cluster.retransmitMs()) {
+            return VIEWS_PER_OUTAGE * Math.ceilDiv(fault.endMs() - fault.startMs(), 2L * fault.level());
+        }
+        return VIEWS_MAX;
     }
 
     private void checkStalls(final Fault fault, final List<Integer> others) {

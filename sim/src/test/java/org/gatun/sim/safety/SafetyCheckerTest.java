@@ -410,6 +410,22 @@ final class SafetyCheckerTest {
     }
 
     @Test
+    void shouldAllowTwoViewsForAnOutage() {
+        final Episode episode = isolated(LONG_MS).evict3(EXCLUSION_MS, 0).ring(EXCLUSION_MS + 1, true, 1, 2);
+        episode.holds();
+        episode.ring(EXCLUSION_MS + 2, true, 1, 2).violates(Invariant.VIEWS_SETTLE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15000, 4", "6000, 10", "49, 8"})
+    void shouldAllowTwoViewsForEachLongBurst(final int burstMs, final int views) {
+        final Episode episode = new Episode(FaultKind.BURSTS, LONG_MS, ISOLATED_3, 3).level(burstMs);
+        IntStream.rangeClosed(1, views).forEach(i -> episode.ring(i * TOKEN_MS, true, 1, 2, 3));
+        episode.holds();
+        episode.ring(LONG_MS - 1, true, 1, 2, 3).violates(Invariant.VIEWS_SETTLE);
+    }
+
+    @Test
     void shouldBoundViewsDuringIntermittentFault() {
         final Episode episode = lossy(LONG_MS);
         IntStream.rangeClosed(1, SafetyChecker.VIEWS_MAX).forEach(i -> episode.ring(i * TOKEN_MS, true, 1, 2, 3));
