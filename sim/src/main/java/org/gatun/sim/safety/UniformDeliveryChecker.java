@@ -1,6 +1,7 @@
 package org.gatun.sim.safety;
 
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,7 +18,7 @@ import org.gatun.sim.plan.ClusterPlan;
  *
  * <p>It uses only the events of CPG clients. A member of the message's ring has missed it if its client was in the group
  * and has reached a later ring without it. A member that stops before that, or has no client, counts as having delivered
- * it. The rule applies to rings of Gatun nodes in which any two quorums intersect. Not thread-safe.
+ * it. The rule applies to rings of Gatun nodes without {@code two_node} or a quorum device. Not thread-safe.
  */
 public final class UniformDeliveryChecker {
     /** The first line of the error for a violation. */
@@ -30,6 +31,8 @@ public final class UniformDeliveryChecker {
     private static final class Client {
         private Ring ring = new Ring(RingId.NONE, List.of());
         private List<ProcessId> group = List.of();
+        /** The node that {@code auto_tie_breaker} prefers: the lowest of the last majority, or else of the first ring. */
+        private int tieBreaker;
     }
 
     private static final class Message {
@@ -42,6 +45,7 @@ public final class UniformDeliveryChecker {
 
         private long witnessedMs;
         private List<ProcessId> group;
+        private int tieBreaker;
     }
 
     private final ClusterPlan plan;
@@ -60,7 +64,11 @@ public final class UniformDeliveryChecker {
 
     /** Records a client's ring change callback. */
     public void onRing(final ProcessId client, final RingId ring, final List<Integer> nodes) {
-        client(client).ring = new Ring(ring, nodes);
+        final Client member = client(client);
+        member.ring = new Ring(ring, nodes);
+        if (member.tieBreaker == 0 || margin(nodes) > 0) {
+            member.tieBreaker = Collections.min(nodes);
+        }
     }
 
     /** Records the members of a client's group. */
@@ -85,6 +93,7 @@ public final class UniformDeliveryChecker {
             message.witness = client;
             message.witnessedMs = nowMs;
             message.group = receiver.group;
+            message.tieBreaker = receiver.tieBreaker;
         }
     }
 
@@ -112,7 +121,7 @@ public final class UniformDeliveryChecker {
             final List<Integer> holders = message.ring.nodes().stream()
                     .filter(node -> !hasMissed(node, message))
                     .toList();
-            if (!isQuorum(holders)) {
+            if (margin(holders) < (plan.autoTieBreaker && holders.contains(message.tieBreaker) ? 0 : 1)) {
                 throw new AssertionError("%s%nclient %s receives message %d of %s on a quorate node at %d ms, but only"
                                 .formatted(
                                         VIOLATION,
@@ -138,10 +147,11 @@ public final class UniformDeliveryChecker {
         return client.ring.id().sequence() > ring.id().sequence();
     }
 
-    private boolean isQuorum(final List<Integer> nodes) {
+    /** Returns the votes of some nodes less those of all others. */
+    private int margin(final List<Integer> nodes) {
         final int total = plan.votes.stream().mapToInt(Integer::intValue).sum();
         final int votes = nodes.stream().mapToInt(node -> plan.votes.get(node - 1)).sum();
-        return 2 * votes > total || 2 * votes == total && plan.autoTieBreaker && nodes.contains(1);
+        return 2 * votes - total;
     }
 
     private Client client(final ProcessId id) {

@@ -89,6 +89,23 @@ final class UniformDeliveryCheckerTest {
     }
 
     @Test
+    void shouldFollowTheTieBreakerToTheLowestNodeOfTheLastMajority() {
+        plan.autoTieBreaker = true;
+        ring(9, 2, 3, 4);
+        ring(10, 2, 4);
+        deliverOnlyOn(2, 4);
+        assertEquals(0, checker.check());
+    }
+
+    @Test
+    void shouldNotMoveTheTieBreakerInARingOfHalfTheVotes() {
+        plan.autoTieBreaker = true;
+        ring(10, 2, 4);
+        deliverOnlyOn(2, 4);
+        assertLost();
+    }
+
+    @Test
     void shouldAllowAMinorityToDeliverOnlyAfterItHasReportedTheLossOfQuorum() {
         ring(12, 1, 2);
         deliver(false, 4);
