@@ -549,12 +549,12 @@ public final class SafetyChecker {
         }
     }
 
-    /** If the survivors of one kill have a quorum, all report their ring within {@link #FAILOVER_MS}. */
+    /** If the survivors of one kill have a quorum of their own, all report their ring within {@link #FAILOVER_MS}. */
     private void checkFailover(final Fault fault) {
         if (fault.kind() != FaultKind.KILL
                 || fault.culprits().size() > 1
                 || !cluster.fastFailover()
-                || !isQuorum(alive)
+                || !cluster.twoNode() && !isMajority(alive)
                 || fault.endMs() - fault.startMs() < FAILOVER_MS) {
             return;
         }
