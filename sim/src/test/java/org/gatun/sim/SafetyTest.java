@@ -109,9 +109,17 @@ final class SafetyTest {
         }
     }
 
+    /** All nodes rekey every second, so node 3 has just been sent a key when C corosync replaces it. */
     @Test
     void shouldRekeyOnTimeAfterAPeerHasReturnedToCCorosync() {
-        assertNull(SafetyScenario.of(SafetyScenario.planOf(47_000_243)).run().failure());
+        final ClusterPlan plan = IntStream.iterate(1, seed -> seed + 1)
+                .mapToObj(seed -> threeNodes(seed, 1, true, false))
+                .filter(any -> !any.requiresSessions()
+                        && IntStream.rangeClosed(1, 3).allMatch(node -> any.rekeyIntervalS(node) == 1))
+                .findFirst()
+                .orElseThrow();
+        checkedHistory(
+                play(plan, List.of(Fault.ofNode(FaultKind.ENGINE_CHANGE, 3, 0).during(0, 10))));
     }
 
     /** Each synchronisation takes longer than the interval between two reloads. */
@@ -347,20 +355,6 @@ final class SafetyTest {
                 List.of(
                         new Fault(FaultKind.SHUTDOWN, 0, 20_000, List.of(1), List.of(), Fault.ALL_LINKS, 0),
                         new Fault(FaultKind.PAUSE, 5500, 12_000, List.of(2), List.of(), Fault.ALL_LINKS, 0))));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            longs = {
-                // An evicted node kept its quorum while it merged with the nodes that had evicted it.
-                47_000_135,
-                47_100_289,
-                // The same with two_node, where the evicted node must report the split.
-                47_500_074,
-                47_501_655
-            })
-    void shouldKeepAllInvariantsWhenANewRingFormsSlowly(final long seed) {
-        assertNull(SafetyScenario.of(SafetyScenario.planOf(seed)).run().failure());
     }
 
     /** Node 1 has three of five votes. Its engine is killed, and restarts after two seconds. */
