@@ -261,7 +261,7 @@ final class HostileFramesTest {
                     60_000,
                     all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3, 4, 5, 6, 7, 8)));
             final int joins = cluster.sent(from, TotemHeader.JOIN).size();
-            assertTrue(joins < 8 * 1000, () -> "joins: " + joins);
+            assertTrue(joins < 8 * 10, () -> "joins: " + joins);
         }
     }
 
