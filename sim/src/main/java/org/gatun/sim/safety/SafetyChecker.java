@@ -36,6 +36,8 @@ public final class SafetyChecker {
     public static final int MILD_LOSS_PERCENT = 3;
     /** Slow threads count as starved if this many of their intervals exceed the token timeout. */
     private static final int STARVED_INTERVALS = 4;
+    /** The longest message of a safety run, with the headers of its datagrams. */
+    private static final int MESSAGE_BYTES = 5600;
 
     /**
      * What the checker needs to know of the configuration.
@@ -286,14 +288,21 @@ public final class SafetyChecker {
                                 || other.kind() == FaultKind.REPLAY_LOOP && other.size() > 0);
     }
 
-    /** Reloads cause no view and delay no message by more than the token timeout. */
+    /**
+     * Reloads cause no view and delay no message by more than the token timeout. C corosync has no congestion control, so
+     * with a C member there is no bound on the delay behind a queue that cannot hold one multicast.
+     */
     private void checkReload() {
         if (faults.stream().noneMatch(fault -> fault.kind().isReload())
                 || !faults.stream().allMatch(fault -> fault.kind().isReload() || isCondition(fault))) {
             return;
         }
         exercised.add(Invariant.HARMLESS_RELOAD);
-        if (!history.views.isEmpty() || history.longestStallMs() > cluster.tokenMs()) {
+        final boolean overflows = !cluster.allGatun()
+                && faults.stream()
+                        .anyMatch(fault -> fault.kind() == FaultKind.PORT_BYTE_RATE
+                                && fault.size() < (nodes.size() - 1) * MESSAGE_BYTES);
+        if (!history.views.isEmpty() || !overflows && history.longestStallMs() > cluster.tokenMs()) {
             violate(
                     Invariant.HARMLESS_RELOAD,
                     history.views.size() + " views and a stall of " + history.longestStallMs() + " ms");

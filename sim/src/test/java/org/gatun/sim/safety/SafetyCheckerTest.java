@@ -264,6 +264,12 @@ final class SafetyCheckerTest {
     }
 
     @Test
+    void shouldBoundTheStallOfAReloadWithACMemberOnlyIfAQueueHoldsAMulticast() {
+        slowReload().withCNode().level(10_000, 11_199).stall(1, LONG_MS).holds();
+        slowReload().withCNode().level(10_000, 11_200).stall(1, LONG_MS).violates(Invariant.HARMLESS_RELOAD);
+    }
+
+    @Test
     void shouldAllowOnlyAWarningOfADuplicateAndOnlyUnderReplay() {
         new Episode(FaultKind.REPLAY, LONG_MS, List.of()).duplicate(false).holds();
         new Episode(FaultKind.REPLAY, LONG_MS, List.of()).duplicate(true).violates(Invariant.NO_FALSE_DUPLICATE);
