@@ -161,7 +161,9 @@ public final class SimCommand implements Callable<Integer> {
             sizes.forEach(nodes -> System.out.println(ScalabilitySimulation.of(nodes)));
             return 0;
         }
-        final SimRunner runner = racks ? SimRunner.racks(System.out) : safety ? SimRunner.safety(engine, System.out) : SimRunner.random(load, System.out);
+        final SimRunner runner = racks
+                ? SimRunner.racks(System.out)
+                : safety ? SimRunner.safety(engine, System.out) : SimRunner.random(load, System.out);
         runner.traces = traces;
         runner.diagrams = diagrams;
         runner.faults = faults;

@@ -81,7 +81,8 @@ final class SafetyRun implements SimObserver {
         final String error = SimResult.errorOf(() -> {
             for (final SimHost host : hosts) {
                 host.start();
-                cluster.run(random.nextInt(Math.max(3, plan.nodes() / 2)) == 0 ? random.nextInt(settings.tokenMs()) : 0);
+                cluster.run(
+                        random.nextInt(Math.max(3, plan.nodes() / 2)) == 0 ? random.nextInt(settings.tokenMs()) : 0);
             }
             awaitStableRing();
             for (final List<Fault> faults : schedule) {
@@ -129,8 +130,7 @@ final class SafetyRun implements SimObserver {
         awaitStableRing();
         cluster.checkUniformDelivery();
         episodes.add(new SafetyChecker(
-                history.standIns.isEmpty() ? settings : describe(plan.with(ClusterPlan.Engine.C_STAND_IN)),
-                history));
+                history.standIns.isEmpty() ? settings : describe(plan.with(ClusterPlan.Engine.C_STAND_IN)), history));
     }
 
     /** Makes all nodes write from less than a millisecond before a time, which is a few round trips. */

@@ -66,7 +66,10 @@ public record SafetyScenario(ClusterPlan plan, List<List<Fault>> episodes) imple
         plan.steadyWriters = true;
         final SafetySchedule schedule = new SafetySchedule(plan, SafetyRun.describe(plan), random);
         return new SafetyScenario(
-                plan, Stream.generate(schedule::generateRackFailure).limit(RACK_EPISODES).toList());
+                plan,
+                Stream.generate(schedule::generateRackFailure)
+                        .limit(RACK_EPISODES)
+                        .toList());
     }
 
     /** Returns the episodes that a plan's seed generates. */

@@ -243,7 +243,8 @@ final class SafetySchedule {
                     .toList();
             final List<Path> paths = paths((from, to) -> outbound.test(from, to) || outbound.test(to, from));
             final int startMs = faults.isEmpty() ? 0 : random.nextInt(cluster.exclusionMs());
-            final int lengthMs = 1 + random.nextInt(random.nextBoolean() ? cluster.tokenMs() : 3 * cluster.exclusionMs());
+            final int lengthMs =
+                    1 + random.nextInt(random.nextBoolean() ? cluster.tokenMs() : 3 * cluster.exclusionMs());
             faults.add(new Fault(kind, startMs, startMs + lengthMs, culprits, paths, Fault.ALL_LINKS, 0));
         }
         if (random.nextInt(3) == 0) {

@@ -52,9 +52,13 @@ public final class Envelope {
 
     /** Returns how many of a fault's paths one rotation can take. The token enters and leaves each node once. */
     private static long hops(final Fault fault) {
-        final long senders = fault.paths().stream().map(Fault.Path::from).distinct().count();
-        final long receivers = fault.paths().stream().map(Fault.Path::to).distinct().count();
+        final long senders =
+                fault.paths().stream().map(Fault.Path::from).distinct().count();
+        final long receivers =
+                fault.paths().stream().map(Fault.Path::to).distinct().count();
         final long hops = Math.min(senders, receivers);
-        return fault.culprits().isEmpty() ? hops : Math.min(hops, 2L * fault.culprits().size());
+        return fault.culprits().isEmpty()
+                ? hops
+                : Math.min(hops, 2L * fault.culprits().size());
     }
 }

@@ -476,7 +476,8 @@ public final class SafetyChecker {
     /** Each stopped engine is an outage of its own, and so is each burst that can outlast the token with its knet link. */
     private long maxViews(final Fault fault) {
         if (fault.isTotal()) {
-            return (long) VIEWS_PER_OUTAGE * (fault.kind().stopsEngine() ? fault.culprits().size() : 1);
+            return (long) VIEWS_PER_OUTAGE
+                    * (fault.kind().stopsEngine() ? fault.culprits().size() : 1);
         }
         if (fault.kind() == FaultKind.BURSTS
                 && fault.level() + cluster.linkUpMs() >= cluster.tokenMs() - cluster.retransmitMs()) {

@@ -82,7 +82,11 @@ public final class UniformDeliveryChecker {
      * @param quorate the last quorum state that the client's node has reported
      */
     public void onMessage(
-            final ProcessId client, final ProcessId sender, final long counter, final boolean quorate, final long nowMs) {
+            final ProcessId client,
+            final ProcessId sender,
+            final long counter,
+            final boolean quorate,
+            final long nowMs) {
         final Client receiver = client(client);
         final Message message = messages.computeIfAbsent(new MessageId(sender, counter), _ -> new Message());
         message.receivers.set(client.nodeId());
@@ -150,7 +154,8 @@ public final class UniformDeliveryChecker {
     /** Returns the votes of some nodes less those of all others. */
     private int margin(final List<Integer> nodes) {
         final int total = plan.votes.stream().mapToInt(Integer::intValue).sum();
-        final int votes = nodes.stream().mapToInt(node -> plan.votes.get(node - 1)).sum();
+        final int votes =
+                nodes.stream().mapToInt(node -> plan.votes.get(node - 1)).sum();
         return 2 * votes - total;
     }
 

@@ -132,9 +132,7 @@ final class SafetyCheckerTest {
                     LINK_UP_MS);
             assertEquals(
                     Set.of(expected),
-                    new SafetyChecker(cluster, history)
-                            .violations()
-                            .keySet());
+                    new SafetyChecker(cluster, history).violations().keySet());
         }
 
         void holds() {
