@@ -257,6 +257,11 @@ final class SafetySchedule {
         return List.copyOf(faults);
     }
 
+    /** Returns the exits and restarts of some but not all nodes. The survivors often have no quorum. */
+    List<Fault> generateExits() {
+        return List.copyOf(restarts(shuffledNodes().subList(0, 1 + random.nextInt(plan.nodes() - 1)), 0));
+    }
+
     /** Returns up to four changes of one node to the other engine and back. */
     List<Fault> generateEngineChanges() {
         final int node = 1 + random.nextInt(plan.nodes());
