@@ -53,6 +53,8 @@ public final class SimCluster {
     private static final int GAPS_MAX = 2;
     /** The limit of datagrams between two faults, far above the normal number. Exceeding it indicates a livelock. */
     private static final int DATAGRAMS_MAX = 3_000_000;
+    /** The same for each pair of nodes, if that is more. Joins and probes take about 200 during an exclusion. */
+    private static final int DATAGRAMS_PER_PATH_MAX = 1000;
 
     private static final int FORGED_DATAGRAMS = 500;
     private static final int REPLAY_BURSTS = 200;
@@ -440,7 +442,7 @@ public final class SimCluster {
     }
 
     private void arrive(final Datagram datagram) {
-        if (++datagrams > DATAGRAMS_MAX) {
+        if (++datagrams > Math.max(DATAGRAMS_MAX, DATAGRAMS_PER_PATH_MAX * plan.nodes() * plan.nodes())) {
             throw new AssertionError("a storm of datagrams" + states());
         }
         digest = (digest * 31 + nowNs() * 7 + datagram.to()) * 31 + Arrays.hashCode(datagram.bytes());
