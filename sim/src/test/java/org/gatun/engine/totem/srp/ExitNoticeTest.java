@@ -9,6 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.DaemonJvmExtension;
 import org.gatun.engine.totem.ExitNotice;
@@ -59,6 +60,57 @@ final class ExitNoticeTest {
             cluster.run(timeoutMs(cluster) * percentOfTimeout / 100);
             cluster.node(2).start();
             assertNextView(cluster, 100, 1, 2);
+        }
+    }
+
+    /** Lets node 1 send after the other nodes have crashed, but before their notices arrive. */
+    private static void sendAfterCrashes(final ScriptedRing cluster, final int... crashed) {
+        IntStream.of(crashed).forEach(id -> cluster.node(id).kill());
+        cluster.node(1).send(1);
+        cluster.run(5);
+    }
+
+    /** Returns whether node 1 has a ring of its own on its way to one with the given members. */
+    private static boolean continuesAloneBefore(final ScriptedRing cluster, final int... members) {
+        cluster.run(3L * timeoutMs(cluster));
+        assertTrue(cluster.node(1).operational(members));
+        assertTrue(cluster.node(1).firstHeldEvent >= 0 && cluster.node(1).events.contains("1:1"));
+        return cluster.node(1).views.stream().anyMatch(view -> view.members().size() == 1);
+    }
+
+    /** Without its notice, node 2 may have evicted node 1 before it restarted. A C node cannot say whether it has since. */
+    @ParameterizedTest
+    @CsvSource({"true, false, false", "false, false, true", "true, true, true"})
+    void shouldKeepTheQuorumWithAMessageThatAnExitedMemberHasNotAcknowledged(
+            final boolean hasNotice, final boolean asCorosync, final boolean continuesAlone) {
+        try (ScriptedRing cluster = quorateRing(2, new Majority(3, 0))) {
+            sendAfterCrashes(cluster, 2);
+            if (hasNotice) {
+                notify(cluster, cluster.node(2).exitNotice, 1);
+            }
+            if (asCorosync) {
+                cluster.node(2).capabilities.clear();
+            }
+            cluster.node(2).start();
+            assertEquals(continuesAlone, continuesAloneBefore(cluster, 1, 2));
+        }
+    }
+
+    @Test
+    void shouldGiveUpTheQuorumIfTheExitedMembersHaveSinceHadOne() {
+        try (ScriptedRing cluster = quorateRing(3, new Majority(3, 0))) {
+            sendAfterCrashes(cluster, 2, 3);
+            notify(cluster, cluster.node(2).exitNotice, 1);
+            notify(cluster, cluster.node(3).exitNotice, 1);
+            cluster.loss = hop -> hop.from() == 1 || hop.to().id == 1;
+            cluster.node(2).start();
+            cluster.node(3).start();
+            cluster.runUntil(
+                    "a ring of two", timeoutMs(cluster), all -> all.node(2).operational(2, 3));
+            cluster.run(10);
+            cluster.node(2).ring.updateQuorumRule(new Majority(3, 0));
+            cluster.loss = hop -> false;
+            assertTrue(continuesAloneBefore(cluster, 1, 2, 3));
         }
     }
 

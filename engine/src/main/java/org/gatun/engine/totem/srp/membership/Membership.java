@@ -336,6 +336,7 @@ public final class Membership {
         final int nodeId = detector.takeCommitment(noticeHash);
         if (nodeId != 0 && nodeId != ring.myId && usesLinkState() && detector.onExit(nodeId)) {
             ring.trace.memberExited(nodeId);
+            recovery.onExitNotice(nodeId);
             if (!applyExclusions(GatherReason.MEMBER_EXITED, nowNs)
                     && ring.newMembers().contains(nodeId)) {
                 enterGather(GatherReason.MEMBER_EXITED, nowNs);

@@ -54,6 +54,12 @@ public final class Recovery {
     private int flagVisits;
     /** Whether the services hold back messages of an earlier ring until they have reported the next quorum. */
     private boolean areEventsHeld;
+    /** The sequence number of that ring, if its transitional and {@link #exited} members were a quorum, or else -1. */
+    private long heldSeq;
+    /** The latest ring that a commit token has shown to be quorate. One with a C member cannot rule out any. */
+    private long quorateSeq;
+    /** The members whose exit notices have arrived. Only the members of a node's last ring get its notice. */
+    private final NodeSet exited = new NodeSet();
     /** The ring of the last recovery, if this node aborted it but kept its messages together with a quorum. */
     private RingId keptRing;
 
@@ -84,6 +90,7 @@ public final class Recovery {
         int low = oldRing.highSeq();
         highDelivered = receiveWindow.highDelivered();
         for (int i = 0; i < token.members.size(); i++) {
+            quorateSeq = Math.max(quorateSeq, ring.hasCMember() ? token.ringSeq : token.quorateSeq[i]);
             if (transMembers.contains(token.members.get(i)) && oldRing.isOriginOf(token, i)) {
                 allReceived &= token.received[i] != 0;
                 low = SequenceNumbers.min(low, token.aru[i]);
@@ -110,10 +117,13 @@ public final class Recovery {
         ring.enter(RingState.RECOVERY, null);
     }
 
-    /** Returns whether the transitional members are a quorum. A node that is not synchronised knows that only if all are. */
-    private boolean isQuorum() {
-        return transMembers.size() == ring.members().size()
-                || ring.quorumRule() != QuorumRule.NONE && ring.keepsQuorum(transMembers);
+    /** Returns whether some members are a quorum. A node that is not synchronised knows that only if all are. */
+    private boolean isQuorum(final NodeSet nodes) {
+        return ring.members().isSubsetOf(nodes) || ring.quorumRule() != QuorumRule.NONE && ring.keepsQuorum(nodes);
+    }
+
+    void onExitNotice(final int nodeId) {
+        exited.add(nodeId);
     }
 
     void onSynchronised() {
@@ -170,7 +180,7 @@ public final class Recovery {
                 && retransFlgCount >= QUIET_VISITS
                 && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
             receiveWindow.keepRecovered(transMembers);
-            keptRing = isQuorum() ? ring.id() : null;
+            keptRing = isQuorum(transMembers) ? ring.id() : null;
         }
     }
 
@@ -180,7 +190,8 @@ public final class Recovery {
      *
      * @param leaving the nodes that have sent a leave message
      * @return true if clients must learn of the loss of quorum before they get those messages, and other nodes have joined
-     *     that could make the new ring quorate. This node must then form a ring of its own first.
+     *     that could make the new ring quorate. This node must then form a ring of its own first. That is not needed if
+     *     the members that were missing for a quorum have exited, and no later quorum is known.
      */
     boolean enterOperational(final NodeSet leaving) {
         check(
@@ -188,10 +199,16 @@ public final class Recovery {
                 "a ring is installed only after its recovery is complete");
         check(transMembers.isSubsetOf(ring.newMembers()), "the transitional members are members of the new ring");
         receiveWindow.unpackRecovered();
-        receiveWindow.acknowledgements.confirm(isQuorum() ? oldRing.highSeq() : highDelivered);
+        receiveWindow.acknowledgements.confirm(isQuorum(transMembers) ? oldRing.highSeq() : highDelivered);
         // The messages that a quorum holds go first. They may end a synchronisation, which would release the events.
         receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
-        areEventsHeld |= !isQuorum() && receiveWindow.hasUnconfirmed(transMembers);
+        if (!isQuorum(transMembers) && receiveWindow.hasUnconfirmed(transMembers)) {
+            areEventsHeld = true;
+            exited.merge(transMembers);
+            exited.retain(ring.members());
+            heldSeq = isQuorum(exited) ? oldRing.seq() : -1;
+        }
+        exited.clear();
         if (areEventsHeld) {
             ring.listener.onUnacknowledgedMessages();
         }
@@ -212,6 +229,6 @@ public final class Recovery {
         receiveWindow.adoptRecoveryQueue();
         ring.trace.membershipFormed(id, ring.members().toArray(), joined.toArray(), left.toArray(), failed.toArray());
         ring.enter(RingState.OPERATIONAL, null);
-        return areEventsHeld && joined.size() > 0;
+        return areEventsHeld && joined.size() > 0 && quorateSeq > heldSeq;
     }
 }
