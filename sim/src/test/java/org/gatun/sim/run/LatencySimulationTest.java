@@ -18,7 +18,7 @@ final class LatencySimulationTest {
     private static final double REACTION = 0.05;
 
     @ParameterizedTest
-    @CsvSource({"2, 1", "3, 2", "5, 2", "6, 4", "8, 4", "16, 5"})
+    @CsvSource({"2, 1", "3, 2", "5, 2", "6, 5", "8, 5", "16, 5"})
     void shouldReachAllNodesWithinFiveDelaysAndWithFewerDatagramsThanPlainTotem(final int nodes, final int delays) {
         final LatencySimulation gatun = LatencySimulation.of(nodes, ClusterPlan.Engine.GATUN);
         assertEquals(delays, gatun.median(), REACTION, gatun::toString);

@@ -137,7 +137,7 @@ final class LatencyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 500, 50, 2", "8, 500, 50, 4", "16, 500, 50, 5", "32, 500, 50, 5", "32, 100, 200, 5", "8, 2000, 2, 4"
+    @CsvSource({"3, 500, 50, 2", "8, 500, 50, 5", "16, 500, 50, 5", "32, 500, 50, 5", "32, 100, 200, 5", "8, 2000, 2, 5"
     })
     void shouldDeliverWithinFiveHopsWhateverTheRingSize(
             final int nodes, final int delayUs, final int perSecond, final long hops) {

@@ -190,8 +190,8 @@ final class ReservationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 1", "3, 2", "4, 3", "5, 4", "6, 3", "8, 4"})
-    void shouldAcknowledgeASoleSenderByAllOfASmallRingAndOtherwiseByAMajority(
+    @CsvSource({"2, 1", "3, 2", "4, 3", "5, 4", "6, 6", "8, 8"})
+    void shouldSendOneAcknowledgementFromEachReceiverAndInALargeRingFromTheSender(
             final int size, final int acknowledgements) {
         try (ScriptedRing cluster = ring(size)) {
             takeTurns(cluster, 2, 2, 2, 2);
@@ -210,7 +210,7 @@ final class ReservationTest {
 
     private long countAcknowledgements(final ScriptedRing cluster, final int sender) {
         final int from = cluster.wire.size();
-        assertEquals(2, hops(cluster, sender));
+        assertEquals(cluster.nodes.size() <= 5 ? 2 : 3, hops(cluster, sender));
         cluster.run(100);
         return cluster.sent(from, TotemHeader.HOLD_CANCEL).stream()
                 .filter(sent -> isAcknowledgement(sent.bytes()))

@@ -237,7 +237,7 @@ final class UniformDeliveryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 1", "3, 3", "5, 1", "5, 3", "9, 3"})
+    @CsvSource({"3, 1", "3, 3", "5, 1", "5, 3", "6, 3", "7, 5", "8, 3", "9, 3"})
     void shouldNotWaitForAFarNode(final int size, final int far) {
         try (ScriptedRing cluster = ring(size, 2, 2, 2, 2)) {
             cluster.queueingNs = (to, _) -> to.id == far ? 20 * MS : 0;

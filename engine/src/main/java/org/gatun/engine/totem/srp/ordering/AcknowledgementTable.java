@@ -110,14 +110,4 @@ public final class AcknowledgementTable {
         }
         return isQuorum;
     }
-
-    /** Returns whether the members from a node up to this one, in ring order and without this one, have no quorum. */
-    public boolean isNeededBy(final int nodeId) {
-        final NodeSet members = ring.members();
-        long before = 0;
-        for (int i = members.indexOf(nodeId); members.get(i) != ring.myId; i = (i + 1) % members.size()) {
-            before += votes[i];
-        }
-        return before < quorum;
-    }
 }

@@ -45,10 +45,10 @@ public final class McastSender {
     private static final int MIN_SPLIT_LENGTH = 1200;
 
     /**
-     * The largest ring that multicasts acknowledgements, which saves a delay. Half of its members then send one to all,
-     * and a larger ring would need more datagrams than C corosync.
+     * The largest ring that multicasts acknowledgements, which saves a delay. A larger one would need more
+     * datagrams than C corosync.
      */
-    private static final int ACKNOWLEDGE_TO_ALL_MAX = 8;
+    private static final int ACKNOWLEDGE_TO_ALL_MAX = 5;
 
     private final RingContext ring;
     private final FramePool frames;

@@ -8,7 +8,6 @@ import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
-import org.gatun.engine.totem.srp.wire.ReservationTable;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 
 /**
@@ -19,7 +18,7 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
  * <pre>
  *  event                                                      acknowledgement to
  *  this node holds a message that requests one to its sender  the sender
- *  it holds a message that requests one to all                all; above five members, only if the sender needs it
+ *  it holds a message that requests one to all                all
  *  it delivers its own message of the first kind              all, unless any two members are a quorum
  *  its delivery has waited for a whole rotation               all
  * </pre>
@@ -153,9 +152,8 @@ final class Acknowledgements {
             final int from = frame == null ? ring.myId : McastMessage.systemFrom(frame);
             if (from != ring.myId && McastMessage.hasFlag(frame, McastMessage.ACKNOWLEDGE_TO_SENDER)) {
                 requesters.add(from);
-            } else if (from != ring.myId && McastMessage.hasFlag(frame, McastMessage.ACKNOWLEDGE_TO_ALL)) {
-                isForAll |= ring.members().size() <= ReservationTable.OWNERS_MAX || table.isNeededBy(from);
             }
+            isForAll |= from != ring.myId && McastMessage.hasFlag(frame, McastMessage.ACKNOWLEDGE_TO_ALL);
         }
         table.acknowledge(ring.myId, aru, held);
         return isForAll;
