@@ -615,7 +615,7 @@ public final class SafetyChecker {
         final List<Integer> left = new ArrayList<>(candidates);
         for (final Integer node : candidates) {
             if (node == pivot || !reach.test(node, pivot)) {
-                left.remove(node);
+                left.remove(/* element */ node);
                 addBestCliques(
                         Stream.concat(clique.stream(), Stream.of(node)).toList(),
                         left.stream().filter(other -> reach.test(node, other)).toList(),
