@@ -19,9 +19,10 @@ import org.slf4j.LoggerFactory;
  * or key, or loads different ones, the old settings stay in use. A member that has loaded them but does not report
  * using them is waited for until a timeout.
  *
- * <p>C corosync does not wait for its peers: it switches while others may still be loading, and discards the old
- * settings as soon as its own second message is delivered. This node therefore also switches as soon as any member
- * reports that it has. Confined to the ring thread.
+ * <p>C corosync does not wait for its peers: it switches when its own first report is delivered, and discards the old
+ * settings with its second. This node therefore also switches as soon as any member has. The second report would be too
+ * late for libknet, whose switch can wait for a path MTU probe that the C node no longer decrypts. Confined to the ring
+ * thread.
  */
 final class CryptoReconfiguration {
     /** The id of the settings that a C node has loaded, which it does not report. */
@@ -94,9 +95,7 @@ final class CryptoReconfiguration {
         ownId = id;
         warned = false;
         enter(State.LOADING);
-        if (!activated.isEmpty()) {
-            activate();
-        }
+        activateIfReady();
     }
 
     /** Records that a member has loaded the crypto settings with the given id. */
@@ -105,7 +104,7 @@ final class CryptoReconfiguration {
             loaded.put(nodeId, id);
         }
         if (state == State.LOADING) {
-            activateIfLoaded();
+            activateIfReady();
         }
     }
 
@@ -137,7 +136,7 @@ final class CryptoReconfiguration {
     private void onTimeout() {
         if (state == State.USING) {
             cleanUp();
-        } else if (!activateIfLoaded()) {
+        } else if (!activateIfReady()) {
             // A token loss may have made this node try the new settings in the meantime, so revert to the old ones.
             control.switchCrypto(CryptoPhase.HOLD);
             timer.start(TIMEOUT_NS);
@@ -154,17 +153,20 @@ final class CryptoReconfiguration {
         }
     }
 
-    private boolean activateIfLoaded() {
-        final boolean complete = members.get().stream().allMatch(this::hasLoaded);
-        if (complete) {
+    /** Switches if a member has switched, or all have loaded the same settings. Returns whether it did. */
+    private boolean activateIfReady() {
+        final boolean isReady = !activated.isEmpty()
+                || loaded.containsValue(UNKNOWN_ID)
+                || members.get().stream().allMatch(this::hasLoaded);
+        if (isReady) {
             activate();
         }
-        return complete;
+        return isReady;
     }
 
     private boolean hasLoaded(final int nodeId) {
         final Long id = loaded.get(nodeId);
-        return id != null && (id == ownId || id == UNKNOWN_ID);
+        return id != null && id == ownId;
     }
 
     private void activate() {

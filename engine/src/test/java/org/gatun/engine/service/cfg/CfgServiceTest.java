@@ -345,6 +345,7 @@ final class CfgServiceTest {
     void shouldCountAReportWithoutAnIdOnlyForTheCurrentChange() {
         change.begin(OTHER_KEY);
         change.loaded(2, CryptoReconfiguration.UNKNOWN_ID);
+        steps.clear();
         change.begin(KEY);
         change.loaded(1, KEY);
         assertEquals(List.of(), steps);
@@ -368,6 +369,23 @@ final class CfgServiceTest {
         assertEquals(List.of("ACTIVATE", "notified", "CLEAN_UP"), steps);
         change.activated(1);
         assertEquals(3, steps.size());
+    }
+
+    /** A C node switches with its first report. It discards the old settings as soon as it gets the token again. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldUseNewCryptoSettingsAtTheFirstReportOfACNode(final boolean isStillLoading) {
+        change.onReloadStarted();
+        if (isStillLoading) {
+            change.loaded(2, CryptoReconfiguration.UNKNOWN_ID);
+        }
+        assertEquals(List.of(), steps);
+        change.onReloadFinished();
+        change.begin(KEY);
+        if (!isStillLoading) {
+            change.loaded(2, CryptoReconfiguration.UNKNOWN_ID);
+        }
+        assertEquals(List.of("ACTIVATE", "notified"), steps);
     }
 
     /** A C node that reports using the new crypto settings has already discarded the old ones. */
