@@ -39,8 +39,7 @@ class PlainTransport extends SimTransport {
     }
 
     @Override
-    void onDatagram(final Datagram datagram, final long nowNs) {
-        final MemorySegment frame = MemorySegment.ofArray(datagram.bytes());
+    void onDatagram(final Datagram datagram, final MemorySegment frame, final long nowNs) {
         final int length = datagram.bytes().length;
         final RingState state = host.ring().state();
         final RingEvent event = host.cluster.hasInjected(FaultKind.CORRUPTION) || ExitNotice.matches(frame, 0, length)
@@ -87,7 +86,7 @@ class PlainTransport extends SimTransport {
     @Override
     public void sendToken(final int to, final MemorySegment segment, final long offset, final int length) {
         final byte[] token = segment.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE);
-        host.engine.recorder.onUnicast(new TotemFrame(token));
+        host.engine.recorder.onUnicast(new TotemFrame(segment.asSlice(offset, length)));
         if (Arrays.equals(token, lastToken)) {
             host.cover(RingEvent.TOKEN_SENT_AGAIN);
         }

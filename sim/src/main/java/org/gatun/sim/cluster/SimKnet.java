@@ -214,13 +214,8 @@ final class SimKnet extends SimTransport {
     }
 
     @Override
-    void onDatagram(final Datagram datagram, final long nowNs) {
-        protocol.onDatagram(
-                MemorySegment.ofArray(datagram.bytes()),
-                0,
-                datagram.bytes().length,
-                new Address(datagram.from(), datagram.link()),
-                nowNs);
+    void onDatagram(final Datagram datagram, final MemorySegment payload, final long nowNs) {
+        protocol.onDatagram(payload, 0, datagram.bytes().length, new Address(datagram.from(), datagram.link()), nowNs);
     }
 
     @Override

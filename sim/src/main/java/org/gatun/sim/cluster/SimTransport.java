@@ -1,6 +1,8 @@
 package org.gatun.sim.cluster;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.ArrayDeque;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.totem.TransportControl;
@@ -18,11 +20,15 @@ abstract class SimTransport implements RingTransport, TransportListener {
     /** The maximum number of unread datagrams that the sockets buffer. */
     private static final int CAPACITY = 2000;
 
+    private static final int BUFFER_BYTES = 1 << 16;
+
     final SimHost host;
     /** The receiver of this transport's frames, or {@code null} before the start. */
     TransportListener ring;
 
     private final ArrayDeque<Datagram> received = new ArrayDeque<>();
+    /** Native and reused, like the buffer of a real socket. */
+    private final MemorySegment buffer = Arena.ofAuto().allocate(BUFFER_BYTES, Long.BYTES);
 
     SimTransport(final SimHost host) {
         this.host = host;
@@ -31,8 +37,8 @@ abstract class SimTransport implements RingTransport, TransportListener {
     /** Returns the management side of the transport. */
     abstract TransportControl control();
 
-    /** Processes a datagram that has been read from a socket. */
-    abstract void onDatagram(Datagram datagram, long nowNs);
+    /** Processes a datagram that has been read from a socket into {@code payload}, which is valid until it returns. */
+    abstract void onDatagram(Datagram datagram, MemorySegment payload, long nowNs);
 
     /** Queues an arriving datagram in the socket, unless its buffer is full. */
     final void enqueue(final Datagram datagram) {
@@ -50,7 +56,10 @@ abstract class SimTransport implements RingTransport, TransportListener {
         int count = 0;
         for (; count < BATCH && isReadable(); count++) {
             host.chargeDatagram();
-            onDatagram(received.remove(), nowNs);
+            final Datagram datagram = received.remove();
+            final int length = datagram.bytes().length;
+            MemorySegment.copy(datagram.bytes(), 0, buffer, ValueLayout.JAVA_BYTE, 0, length);
+            onDatagram(datagram, buffer.asSlice(0, length), nowNs);
         }
         return count;
     }

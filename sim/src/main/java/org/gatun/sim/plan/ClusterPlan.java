@@ -18,7 +18,9 @@ public final class ClusterPlan implements Cloneable {
 
     private static final List<String> CIPHERS = List.of("aes256", "aes256", "aes192", "aes128", "none");
     private static final List<String> HASHES = List.of("sha256", "sha256", "md5", "sha1", "sha384", "sha512");
-    private static final List<String> COMPRESSIONS = List.of("zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd");
+    /** The codecs of lzma, bzip2 and zstd are set up again for each frame, which would take most of a run's time. */
+    private static final List<String> COMPRESSIONS = List.of("zlib", "lz4", "lz4hc", "lzo2");
+
     private static final List<Integer> SHORT_REKEY_INTERVALS_S = List.of(1, 3, 10, 10, 30, 30);
     private static final int KEY_CHARACTERS = 128;
 

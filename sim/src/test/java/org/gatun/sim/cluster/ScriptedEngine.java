@@ -96,7 +96,7 @@ final class ScriptedEngine extends SimEngine {
         }
 
         @Override
-        void onDatagram(final Datagram datagram, final long nowNs) {
+        void onDatagram(final Datagram datagram, final MemorySegment payload, final long nowNs) {
             ring.onFrame(MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length, nowNs);
         }
 
