@@ -3,6 +3,7 @@ package org.gatun.engine.runtime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.LongBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Persists the ring sequence number in the state directory, in corosync's format ({@code exec/main.c}): the file
- * {@code ringid_NODEID} holds an unsigned 64-bit number in host byte order.
+ * {@code ringid_NODEID} holds an unsigned 64-bit number in host byte order. Gatun appends the u64 id of its incarnation,
+ * which C corosync ignores, and removes with its first write.
  *
  * <p>While the engine runs, the file holds a reservation ahead of the ring. A background thread extends it when half is
  * used up or the ring sees a higher number, so the ring never waits for the disk.
@@ -30,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * reserved. After a host crash, it starts above those that reached the disk. That is all of them, unless the crash
  * occurs during a write at startup, a write after a large jump, or a write that outlasts half the reservation.
  *
- * <p>The 8 bytes are overwritten in place, which works on a full disk and leaves either the old or the new number after
+ * <p>The numbers are overwritten in place, which works on a full disk and leaves either the old or the new ones after
  * a crash.
  */
 public final class FileRingIdStore implements RingIdStore {
@@ -39,6 +41,7 @@ public final class FileRingIdStore implements RingIdStore {
     /** How many ring sequence numbers are reserved on disk in advance: enough for 64 membership changes. */
     private static final int RESERVE_AHEAD = 256;
 
+    private static final int FIELDS = 2;
     private static final int RETRY_S = 10;
     private static final long RETRY_NS = RETRY_S * 1_000_000_000L;
 
@@ -46,6 +49,7 @@ public final class FileRingIdStore implements RingIdStore {
 
     private final Path file;
     private final long initial;
+    private final long predecessor;
     private final Thread thread;
     /** The highest sequence number seen. Confined to the ring thread, like {@link #close}. */
     private long highest;
@@ -54,18 +58,20 @@ public final class FileRingIdStore implements RingIdStore {
     /** The ring sequence number that is in the file. Written by the writer thread, except for the initial write. */
     private volatile long written;
 
+    private volatile long incarnation;
     private volatile boolean isClosed;
     private boolean failing;
 
     /** Reads the file and reserves the first numbers of this incarnation. */
     public FileRingIdStore(final Path stateDirectory, final int nodeId) {
         file = stateDirectory.resolve("ringid_" + Integer.toUnsignedString(nodeId));
-        initial = read();
+        final LongBuffer content = read();
+        initial = content.get(0);
         highest = initial;
         target = initial + RESERVE_AHEAD;
         written = initial;
         // The first ring may form immediately, so write synchronously and leave only the fsync to the writer thread.
-        write(target, false);
+        predecessor = write(target, false) ? content.get(1) : 0;
         thread = Thread.ofPlatform().name("ring-id").daemon().start(this::runWriter);
     }
 
@@ -84,6 +90,15 @@ public final class FileRingIdStore implements RingIdStore {
         return sequence <= written;
     }
 
+    /** The constructor has already erased the previous id. The new one is written with a further reservation. */
+    @Override
+    public long replaceIncarnation(final long id) {
+        incarnation = id;
+        target = highest + RESERVE_AHEAD + 1;
+        LockSupport.unpark(thread);
+        return predecessor;
+    }
+
     /**
      * Writes the ring's last number and stops the writer thread, waiting a bounded time. The other nodes have already
      * reserved the following numbers, so none needs a random skip when this node rejoins.
@@ -99,14 +114,17 @@ public final class FileRingIdStore implements RingIdStore {
         }
     }
 
-    private long read() {
+    /** Returns the sequence number and the incarnation, each 0 if it is missing. */
+    private LongBuffer read() {
         try {
             final byte[] bytes = Files.readAllBytes(file);
-            final long sequence = bytes.length < Long.BYTES
-                    ? 0
-                    : ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong();
+            final LongBuffer content = LongBuffer.allocate(FIELDS);
+            final LongBuffer found =
+                    ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).asLongBuffer();
+            content.put(0, found, 0, Math.min(FIELDS, found.limit()));
+            final long sequence = content.get(0);
             if (sequence >= 0 && sequence <= SEQUENCE_MAX) {
-                return sequence;
+                return content;
             }
             LOG.warn(
                     "{} contains an invalid ring sequence number, resetting it to 0: {}",
@@ -117,7 +135,7 @@ public final class FileRingIdStore implements RingIdStore {
         } catch (final IOException e) {
             LOG.error("Can't read {}, resetting the ring sequence number to 0: {}", file, FileErrorFormatter.reason(e));
         }
-        return 0;
+        return LongBuffer.allocate(FIELDS);
     }
 
     private void runWriter() {
@@ -143,9 +161,10 @@ public final class FileRingIdStore implements RingIdStore {
      * @return whether the write succeeded
      */
     private boolean write(final long sequence, final boolean force) {
-        final ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES)
+        final ByteBuffer bytes = ByteBuffer.allocate(FIELDS * Long.BYTES)
                 .order(ByteOrder.nativeOrder())
                 .putLong(sequence)
+                .putLong(incarnation)
                 .flip();
         try (FileChannel channel = FileChannel.open(
                 file,

@@ -2,6 +2,7 @@ package org.gatun.engine.totem;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestException;
 import java.security.MessageDigest;
@@ -61,6 +62,11 @@ public final class ExitNotice {
      */
     public byte[] commitment() {
         return new Hasher().commitmentOf(MemorySegment.ofArray(text.getBytes(StandardCharsets.US_ASCII)), 0);
+    }
+
+    /** Returns the id of the incarnation that has published a commitment, or 0 for a commitment of zeros. */
+    public static long incarnationOf(final byte[] commitment) {
+        return ByteBuffer.wrap(commitment).getLong();
     }
 
     /** Returns true if a datagram has the form of an exit notice. This does not authenticate it. */

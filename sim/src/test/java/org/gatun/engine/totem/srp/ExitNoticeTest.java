@@ -20,6 +20,7 @@ import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
 import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -96,21 +97,46 @@ final class ExitNoticeTest {
         }
     }
 
-    @Test
-    void shouldGiveUpTheQuorumIfTheExitedMembersHaveSinceHadOne() {
+    /** What nodes 2 and 3 do after their restart, before they reach node 1. */
+    private enum Interlude {
+        NONE,
+        QUORUM,
+        /** They install a ring, whose quorum either may have reported. */
+        UNFINISHED_SYNCHRONISATION,
+        QUORUM_AND_RESTART,
+        LOST_RING_ID_FILES
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepTheQuorumOnlyIfTheRestartedMembersCannotHaveHadOne(final Interlude interlude) {
         try (ScriptedRing cluster = quorateRing(3, new Majority(3, 0))) {
+            final List<ScriptedNode> others = List.of(cluster.node(2), cluster.node(3));
             sendAfterCrashes(cluster, 2, 3);
-            notify(cluster, cluster.node(2).exitNotice, 1);
-            notify(cluster, cluster.node(3).exitNotice, 1);
             cluster.loss = hop -> hop.from() == 1 || hop.to().id == 1;
-            cluster.node(2).start();
-            cluster.node(3).start();
+            for (final ScriptedNode node : others) {
+                notify(cluster, node.exitNotice, 1);
+                if (interlude == Interlude.LOST_RING_ID_FILES) {
+                    node.storedIncarnation = 0;
+                }
+                node.holdsSynchronisation = interlude == Interlude.UNFINISHED_SYNCHRONISATION;
+                node.start();
+            }
             cluster.runUntil(
                     "a ring of two", timeoutMs(cluster), all -> all.node(2).operational(2, 3));
             cluster.run(10);
-            cluster.node(2).ring.updateQuorumRule(new Majority(3, 0));
+            for (final ScriptedNode node : others) {
+                node.holdsSynchronisation = false;
+                if (interlude == Interlude.QUORUM || interlude == Interlude.QUORUM_AND_RESTART) {
+                    node.ring.updateQuorumRule(new Majority(3, 0));
+                }
+                if (interlude == Interlude.QUORUM_AND_RESTART) {
+                    node.kill();
+                    node.start();
+                }
+            }
             cluster.loss = hop -> false;
-            assertTrue(continuesAloneBefore(cluster, 1, 2, 3));
+            assertEquals(interlude != Interlude.NONE, continuesAloneBefore(cluster, 1, 2, 3));
         }
     }
 

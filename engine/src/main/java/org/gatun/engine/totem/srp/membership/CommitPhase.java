@@ -42,6 +42,8 @@ public final class CommitPhase {
     private long reportedSeq;
     /** The same for the last ring that it has reported as quorate. */
     private long quorateSeq;
+    /** See {@link CommitToken#predecessor}. */
+    private long predecessor;
 
     CommitPhase(
             final RingContext ring,
@@ -60,6 +62,7 @@ public final class CommitPhase {
         this.commitBytes = new Frame(ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8));
         final ExitNotice notice = ring.options.exitNotice();
         this.commitment = notice == null ? new byte[ExitNotice.COMMITMENT_LENGTH] : notice.commitment();
+        this.predecessor = ring.store.replaceIncarnation(ExitNotice.incarnationOf(commitment));
     }
 
     void onSynchronised() {
@@ -123,6 +126,11 @@ public final class CommitPhase {
         token.capabilities &= ring.ownCapabilities;
         System.arraycopy(commitment, 0, token.commitments, mine * commitment.length, commitment.length);
         token.quorateSeq[mine] = quorateSeq;
+        // Other members may have reported the quorum of a ring that this node has not reported.
+        if (quorateSeq != 0 || ring.members().size() > 1 && reportedSeq != oldRing.seq()) {
+            predecessor = 0;
+        }
+        token.predecessor[mine] = predecessor;
         token.index = mine + 1;
     }
 

@@ -3,6 +3,7 @@ package org.gatun.engine.totem.srp.membership;
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.FailureDetector;
@@ -336,7 +337,7 @@ public final class Membership {
         final int nodeId = detector.takeCommitment(noticeHash);
         if (nodeId != 0 && nodeId != ring.myId && usesLinkState() && detector.onExit(nodeId)) {
             ring.trace.memberExited(nodeId);
-            recovery.onExitNotice(nodeId);
+            recovery.onExitNotice(ExitNotice.incarnationOf(noticeHash));
             if (!applyExclusions(GatherReason.MEMBER_EXITED, nowNs)
                     && ring.newMembers().contains(nodeId)) {
                 enterGather(GatherReason.MEMBER_EXITED, nowNs);

@@ -3,6 +3,8 @@ package org.gatun.engine.totem.srp.membership;
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
@@ -54,12 +56,15 @@ public final class Recovery {
     private int flagVisits;
     /** Whether the services hold back messages of an earlier ring until they have reported the next quorum. */
     private boolean areEventsHeld;
-    /** The sequence number of that ring, if its transitional and {@link #exited} members were a quorum, or else -1. */
-    private long heldSeq;
-    /** The latest ring that a commit token has shown to be quorate. One with a C member cannot rule out any. */
-    private long quorateSeq;
-    /** The members whose exit notices have arrived. Only the members of a node's last ring get its notice. */
-    private final NodeSet exited = new NodeSet();
+    /**
+     * The members that have been in no quorum without this node since that ring. If they are a quorum, there has been
+     * no other.
+     */
+    private final NodeSet witnesses = new NodeSet();
+    /** The incarnations whose exit notices have arrived. Only the members of a node's last ring get its notice. */
+    private final Set<Long> exited = new HashSet<>();
+    /** The members of the new ring that directly follow one of those incarnations, and have been in no quorum yet. */
+    private final NodeSet restarted = new NodeSet();
     /** The ring of the last recovery, if this node aborted it but kept its messages together with a quorum. */
     private RingId keptRing;
 
@@ -89,8 +94,11 @@ public final class Recovery {
         boolean allReceived = true;
         int low = oldRing.highSeq();
         highDelivered = receiveWindow.highDelivered();
+        restarted.clear();
         for (int i = 0; i < token.members.size(); i++) {
-            quorateSeq = Math.max(quorateSeq, ring.hasCMember() ? token.ringSeq : token.quorateSeq[i]);
+            if (exited.contains(token.predecessor[i])) {
+                restarted.add(token.members.get(i));
+            }
             if (transMembers.contains(token.members.get(i)) && oldRing.isOriginOf(token, i)) {
                 allReceived &= token.received[i] != 0;
                 low = SequenceNumbers.min(low, token.aru[i]);
@@ -117,17 +125,25 @@ public final class Recovery {
         ring.enter(RingState.RECOVERY, null);
     }
 
-    /** Returns whether some members are a quorum. A node that is not synchronised knows that only if all are. */
-    private boolean isQuorum(final NodeSet nodes) {
-        return ring.members().isSubsetOf(nodes) || ring.quorumRule() != QuorumRule.NONE && ring.keepsQuorum(nodes);
+    /** Returns whether the transitional members are a quorum. A node that is not synchronised knows that only if all are. */
+    private boolean hasTransitionalQuorum() {
+        return ring.members().isSubsetOf(transMembers) || isQuorum(transMembers);
     }
 
-    void onExitNotice(final int nodeId) {
-        exited.add(nodeId);
+    private boolean isQuorum(final NodeSet nodes) {
+        return ring.quorumRule() != QuorumRule.NONE && ring.keepsQuorum(nodes);
+    }
+
+    /** Records an exit. After a commit, the notice may be that of a newcomer, which may have had a quorum of its own. */
+    void onExitNotice(final long incarnation) {
+        if (sender.isSynchronised() && !oldRing.isSaved()) {
+            exited.add(incarnation);
+        }
     }
 
     void onSynchronised() {
         areEventsHeld = false;
+        exited.clear();
     }
 
     /** Returns the retransmission flag for the representative's first token on the new ring. */
@@ -180,7 +196,7 @@ public final class Recovery {
                 && retransFlgCount >= QUIET_VISITS
                 && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
             receiveWindow.keepRecovered(transMembers);
-            keptRing = isQuorum(transMembers) ? ring.id() : null;
+            keptRing = hasTransitionalQuorum() ? ring.id() : null;
         }
     }
 
@@ -191,7 +207,7 @@ public final class Recovery {
      * @param leaving the nodes that have sent a leave message
      * @return true if clients must learn of the loss of quorum before they get those messages, and other nodes have joined
      *     that could make the new ring quorate. This node must then form a ring of its own first. That is not needed if
-     *     the members that were missing for a quorum have exited, and no later quorum is known.
+     *     the {@link #witnesses} are a quorum.
      */
     boolean enterOperational(final NodeSet leaving) {
         check(
@@ -199,16 +215,16 @@ public final class Recovery {
                 "a ring is installed only after its recovery is complete");
         check(transMembers.isSubsetOf(ring.newMembers()), "the transitional members are members of the new ring");
         receiveWindow.unpackRecovered();
-        receiveWindow.acknowledgements.confirm(isQuorum(transMembers) ? oldRing.highSeq() : highDelivered);
+        receiveWindow.acknowledgements.confirm(hasTransitionalQuorum() ? oldRing.highSeq() : highDelivered);
         // The messages that a quorum holds go first. They may end a synchronisation, which would release the events.
         receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
-        if (!isQuorum(transMembers) && receiveWindow.hasUnconfirmed(transMembers)) {
-            areEventsHeld = true;
-            exited.merge(transMembers);
-            exited.retain(ring.members());
-            heldSeq = isQuorum(exited) ? oldRing.seq() : -1;
+        if (!areEventsHeld) {
+            witnesses.set(transMembers);
         }
-        exited.clear();
+        witnesses.retain(transMembers);
+        witnesses.merge(restarted);
+        areEventsHeld |= !hasTransitionalQuorum() && receiveWindow.hasUnconfirmed(transMembers);
+        final boolean mayBeEvicted = areEventsHeld && !isQuorum(witnesses);
         if (areEventsHeld) {
             ring.listener.onUnacknowledgedMessages();
         }
@@ -229,6 +245,6 @@ public final class Recovery {
         receiveWindow.adoptRecoveryQueue();
         ring.trace.membershipFormed(id, ring.members().toArray(), joined.toArray(), left.toArray(), failed.toArray());
         ring.enter(RingState.OPERATIONAL, null);
-        return areEventsHeld && joined.size() > 0 && quorateSeq > heldSeq;
+        return mayBeEvicted && joined.size() > 0;
     }
 }

@@ -22,16 +22,17 @@ import org.gatun.engine.totem.ExitNotice;
  * Source: corosync exec/totemsrp.c, struct memb_commit_token.
  *
  * <p>An {@link ExtensionEnvelope} may follow, with the capabilities that all members so far support and then, 16 bytes
- * for each member, the commitment to its {@link ExitNotice} or zeros. Last come the u64 {@link #quorateSeq} of each
- * member, and the u8 {@link #usesLinkState}. A C node forwards the token without the envelope. On the second rotation all
- * members therefore see the same intersection, which is empty if any of them runs C corosync.
+ * for each member, the commitment to its {@link ExitNotice} or zeros. Last come the u64 {@link #quorateSeq} and u64
+ * {@link #predecessor} of each member, and the u8 {@link #usesLinkState}. A C node forwards the token without the envelope.
+ * On the second rotation all members therefore see the same intersection, which is empty if any of them runs C corosync.
  */
 public final class CommitToken {
     public static final int LENGTH = 41;
     public static final int ENTRY_LENGTH = 24;
+    private static final int HISTORY_LENGTH = 2 * Long.BYTES;
     public static final int LENGTH_MAX = LENGTH
             + ExtensionEnvelope.CAPABILITIES_LENGTH
-            + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH + Long.BYTES) * NodeSet.MAX
+            + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH + HISTORY_LENGTH) * NodeSet.MAX
             + Byte.BYTES;
 
     public int tokenSeq;
@@ -48,6 +49,8 @@ public final class CommitToken {
     public final byte[] commitments = new byte[ExitNotice.COMMITMENT_LENGTH * NodeSet.MAX];
     /** For each member, the sequence number of the last ring that it has reported as quorate, or 0. */
     public final long[] quorateSeq = new long[NodeSet.MAX];
+    /** For each member that has been in no quorum since it started, the id of its previous incarnation; otherwise 0. */
+    public final long[] predecessor = new long[NodeSet.MAX];
     /** Whether all members so far form this ring by link-state rules. The others send no probes. */
     public boolean usesLinkState;
 
@@ -96,10 +99,11 @@ public final class CommitToken {
         final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
         final int first = end + ExtensionEnvelope.CAPABILITIES_LENGTH;
         final int seqs = first + commitmentsLength;
-        final int last = seqs + Long.BYTES * count;
+        final int last = seqs + HISTORY_LENGTH * count;
         capabilities = frame.length() <= last ? 0 : ExtensionEnvelope.capabilities(frame, end);
         for (int i = 0; i < count; i++) {
-            quorateSeq[i] = capabilities == 0 ? 0 : frame.getLong(seqs + Long.BYTES * i);
+            quorateSeq[i] = capabilities == 0 ? 0 : frame.getLong(seqs + HISTORY_LENGTH * i);
+            predecessor[i] = capabilities == 0 ? 0 : frame.getLong(seqs + HISTORY_LENGTH * i + Long.BYTES);
         }
         usesLinkState = capabilities != 0 && frame.getByte(last) != 0;
         if (capabilities != 0) {
@@ -125,6 +129,7 @@ public final class CommitToken {
         capabilities = 0;
         Arrays.fill(commitments, (byte) 0);
         Arrays.fill(quorateSeq, 0);
+        Arrays.fill(predecessor, 0);
         usesLinkState = true;
     }
 
@@ -154,9 +159,10 @@ public final class CommitToken {
                 commitments, 0, frame.segment(), ValueLayout.JAVA_BYTE, frame.offset() + end, commitmentsLength);
         final int seqs = end + commitmentsLength;
         for (int i = 0; i < count; i++) {
-            frame.putLong(seqs + Long.BYTES * i, quorateSeq[i]);
+            frame.putLong(seqs + HISTORY_LENGTH * i, quorateSeq[i]);
+            frame.putLong(seqs + HISTORY_LENGTH * i + Long.BYTES, predecessor[i]);
         }
-        final int last = seqs + Long.BYTES * count;
+        final int last = seqs + HISTORY_LENGTH * count;
         frame.putByte(last, usesLinkState ? 1 : 0);
         return last + Byte.BYTES;
     }
