@@ -386,7 +386,7 @@ public final class SafetyChecker {
         }
         requireTogether(Invariant.NO_BYSTANDERS, bystanders);
         for (final Quorum quorum : history.quorums) {
-            if (!quorum.quorate() && bystanders.contains(quorum.node())) {
+            if (!quorum.quorate() && bystanders.contains(quorum.node()) && !isCausedByStops(quorum)) {
                 violate(Invariant.NO_BYSTANDERS, "node " + quorum.node() + " loses quorum" + at(quorum.timeMs()));
             }
             if (quorum.quorate() && !quorum.members().containsAll(bystanders) && !cluster.twoNode()) {
@@ -396,6 +396,24 @@ public final class SafetyChecker {
                                 + ", without one of " + bystanders);
             }
         }
+    }
+
+    /**
+     * Returns true if a node has no quorum although its ring has lost only nodes that have stopped since it last had one.
+     * The running nodes that would complete a quorum were outside that ring, and no node can foresee a stop.
+     */
+    private boolean isCausedByStops(final Quorum lost) {
+        Quorum last = history.initial.get(lost.node() - 1);
+        for (final Quorum quorum : history.quorums.subList(0, history.quorums.indexOf(lost))) {
+            last = quorum.node() == lost.node() && quorum.quorate() ? quorum : last;
+        }
+        final long sinceMs = last.timeMs();
+        return !isQuorum(lost.members())
+                && last.members().stream()
+                        .filter(node -> !lost.members().contains(node))
+                        .allMatch(node -> faults.stream()
+                                .anyMatch(
+                                        f -> f.stops(node) && f.startMs() >= sinceMs && f.startMs() <= lost.timeMs()));
     }
 
     /**

@@ -168,6 +168,20 @@ final class SafetyCheckerTest {
                 .violates(Invariant.NO_BYSTANDERS);
     }
 
+    /** Node 2 reaches all, and its ring with node 1 is the best. It needs node 3 only after node 1 has stopped. */
+    @Test
+    void shouldLetABystanderLoseQuorumOnlyByAStopInARingThatHadOne() {
+        final List<Path> link13 = List.of(new Path(1, 3), new Path(3, 1));
+        final List<Path> isolated1 = List.of(new Path(1, 2), new Path(2, 1), new Path(1, 3), new Path(3, 1));
+        final IntFunction<Episode> stopAt = stopMs -> new Episode(FaultKind.CUT, LONG_MS, link13, 1, 3)
+                .fault(FaultKind.SHUTDOWN, stopMs, LONG_MS, isolated1, 1)
+                .ring(EXCLUSION_MS, false, 3)
+                .ring(EXCLUSION_MS, true, 1, 2)
+                .ring(2 * EXCLUSION_MS, false, 2);
+        stopAt.apply(2 * EXCLUSION_MS).holds();
+        stopAt.apply(2 * EXCLUSION_MS + 1).violates(Invariant.NO_BYSTANDERS);
+    }
+
     @Test
     void shouldRequireAMinorityToLoseQuorumByTheDeadline() {
         final int deadlineMs = EXCLUSION_MS + CONSENSUS_MS + SKEW_MS;
