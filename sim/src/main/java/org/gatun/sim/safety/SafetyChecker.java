@@ -254,7 +254,8 @@ public final class SafetyChecker {
 
     /**
      * After the last restart, all nodes form one ring within the settling time. So do the nodes on each side of a lasting
-     * partition. No handshake can complete on a starved thread.
+     * partition. No handshake can complete on a starved thread. By C corosync's rules, two nodes whose delayed joins fail
+     * each other can repeat that at every consensus timeout.
      */
     private void checkJoin() {
         final boolean starved = faults.stream()
@@ -265,6 +266,7 @@ public final class SafetyChecker {
                 .toList();
         if (alive.size() == nodes.size()
                 || starved
+                || !cluster.allGatun() && faults.stream().anyMatch(SafetyChecker::isDelay)
                 || others.size() > 1
                 || !others.stream().allMatch(this::isLastingPartition)) {
             return;
@@ -309,15 +311,17 @@ public final class SafetyChecker {
         }
     }
 
+    private static boolean isDelay(final Fault fault) {
+        return switch (fault.kind()) {
+            case DELAY, JITTER, LONG_PACKET_DELAY, SHORT_PACKET_DELAY, REORDERING -> true;
+            default -> false;
+        };
+    }
+
     /** Returns true if every node still reaches every other under the fault, if only slowly. */
     private static boolean isCondition(final Fault fault) {
         return switch (fault.kind()) {
-            case DELAY,
-                    JITTER,
-                    LONG_PACKET_DELAY,
-                    SHORT_PACKET_DELAY,
-                    REORDERING,
-                    DUPLICATION,
+            case DUPLICATION,
                     LINE_RATE,
                     PORT_BYTE_RATE,
                     PORT_PACKET_RATE,
@@ -326,7 +330,7 @@ public final class SafetyChecker {
                     REPLAY,
                     REPLAY_LOOP -> true;
             case LOSS -> fault.level() <= MILD_LOSS_PERCENT;
-            default -> false;
+            default -> isDelay(fault);
         };
     }
 

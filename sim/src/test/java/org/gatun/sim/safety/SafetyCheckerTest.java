@@ -236,6 +236,12 @@ final class SafetyCheckerTest {
     }
 
     @Test
+    void shouldBoundJoinWithACMemberOnlyWithoutDelay() {
+        rejoin(FaultKind.JITTER, 2 * EXCLUSION_MS + 1).withCNode().level(1).holds();
+        rejoin(FaultKind.LOSS, 2 * EXCLUSION_MS + 1).withCNode().level(1).violates(Invariant.BOUNDED_JOIN);
+    }
+
+    @Test
     void shouldCheckTheFencingDeadlineOutsideTheEnvelope() {
         isolated(LONG_MS)
                 .fault(FaultKind.LINE_RATE, 0, LONG_MS, LINK_2_3, 2, 3)
