@@ -292,11 +292,13 @@ public final class SafetyChecker {
 
     /**
      * Reloads cause no view and delay no message by more than the token timeout. C corosync has no congestion control, so
-     * with a C member there is no bound on the delay behind a queue that cannot hold one multicast.
+     * with a C member there is no bound on the delay behind a queue that cannot hold one multicast. Its links also
+     * come up so slowly that a few lost pings cost the token, with or without a reload.
      */
     private void checkReload() {
         if (faults.stream().noneMatch(fault -> fault.kind().isReload())
-                || !faults.stream().allMatch(fault -> fault.kind().isReload() || isCondition(fault))) {
+                || !faults.stream().allMatch(fault -> fault.kind().isReload() || isCondition(fault))
+                || !cluster.allGatun() && faults.stream().anyMatch(fault -> fault.kind() == FaultKind.LOSS)) {
             return;
         }
         exercised.add(Invariant.HARMLESS_RELOAD);

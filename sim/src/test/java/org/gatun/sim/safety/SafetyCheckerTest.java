@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.Fault.Path;
@@ -285,6 +286,16 @@ final class SafetyCheckerTest {
     void shouldBoundTheStallOfAReloadWithACMemberOnlyIfAQueueHoldsAMulticast() {
         slowReload().withCNode().level(10_000, 11_199).stall(1, LONG_MS).holds();
         slowReload().withCNode().level(10_000, 11_200).stall(1, LONG_MS).violates(Invariant.HARMLESS_RELOAD);
+    }
+
+    @Test
+    void shouldAllowAViewDuringAReloadUnderLossOnlyWithACMember() {
+        final Supplier<Episode> view = () -> lossy(LONG_MS)
+                .fault(FaultKind.RELOAD, 0, TOKEN_MS, List.of())
+                .level(1)
+                .ring(1, true, 1, 2, 3);
+        view.get().withCNode().holds();
+        view.get().violates(Invariant.HARMLESS_RELOAD);
     }
 
     @Test
