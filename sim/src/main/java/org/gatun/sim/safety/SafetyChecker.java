@@ -406,7 +406,8 @@ public final class SafetyChecker {
 
     /**
      * Returns true if a node has no quorum although its ring has lost only nodes that have stopped since it last had one.
-     * The running nodes that would complete a quorum were outside that ring, and no node can foresee a stop.
+     * The running nodes that would complete a quorum were outside that ring, and no node can foresee a stop. A quorum
+     * device may also choose a node that has restarted too late to merge.
      */
     private boolean isCausedByStops(final Quorum lost) {
         Quorum last = history.initial.get(lost.node() - 1);
@@ -414,7 +415,13 @@ public final class SafetyChecker {
             last = quorum.node() == lost.node() && quorum.quorate() ? quorum : last;
         }
         final long sinceMs = last.timeMs();
-        return !isQuorum(lost.members())
+        final boolean hasRival = cluster.device()
+                && !isMajority(lost.members())
+                && faults.stream()
+                        .anyMatch(f -> f.kind().stopsEngine()
+                                && f.endMs() <= lost.timeMs()
+                                && f.endMs() > lost.timeMs() - cluster.tokenMs());
+        return (hasRival || !isQuorum(lost.members()))
                 && last.members().stream()
                         .filter(node -> !lost.members().contains(node))
                         .allMatch(node -> faults.stream()

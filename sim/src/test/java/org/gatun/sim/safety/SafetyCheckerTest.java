@@ -38,6 +38,7 @@ final class SafetyCheckerTest {
         private List<Integer> votes = List.of(1, 1, 1);
         private boolean allGatun = true;
         private boolean fastFailover = true;
+        private boolean device;
         private long ringSeq = 4;
 
         Episode(final FaultKind kind, final int endMs, final List<Path> paths, final Integer... culprits) {
@@ -76,6 +77,11 @@ final class SafetyCheckerTest {
 
         Episode votes(final Integer... byNode) {
             votes = List.of(byNode);
+            return this;
+        }
+
+        Episode withDevice() {
+            device = true;
             return this;
         }
 
@@ -123,7 +129,7 @@ final class SafetyCheckerTest {
             final SafetyChecker.Settings cluster = new SafetyChecker.Settings(
                     votes,
                     false,
-                    false,
+                    device,
                     allGatun,
                     fastFailover,
                     TOKEN_MS,
@@ -181,6 +187,18 @@ final class SafetyCheckerTest {
                 .ring(2 * EXCLUSION_MS, false, 2);
         stopAt.apply(2 * EXCLUSION_MS).holds();
         stopAt.apply(2 * EXCLUSION_MS + 1).violates(Invariant.NO_BYSTANDERS);
+    }
+
+    @Test
+    void shouldLetAQuorumDeviceChooseANodeThatHasJustRestarted() {
+        final IntFunction<Episode> restartAt = restartMs -> new Episode(FaultKind.CRASH, restartMs, ISOLATED_3, 3)
+                .votes(1, 1, 2)
+                .withDevice()
+                .ring(EXCLUSION_MS, false, 1, 2)
+                .ring(EXCLUSION_MS + 200, true, 1, 2, 3);
+        restartAt.apply(EXCLUSION_MS).holds();
+        restartAt.apply(EXCLUSION_MS + 1).violates(Invariant.NO_BYSTANDERS);
+        restartAt.apply(EXCLUSION_MS - TOKEN_MS).violates(Invariant.NO_BYSTANDERS);
     }
 
     @Test
