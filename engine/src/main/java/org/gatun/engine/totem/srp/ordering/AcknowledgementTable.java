@@ -18,6 +18,7 @@ public final class AcknowledgementTable {
     private final long[] masks = new long[NodeSet.MAX];
 
     private long quorum;
+    private boolean isQuorumWithAnyOther;
     private int confirmed;
 
     AcknowledgementTable(final RingContext ring) {
@@ -35,11 +36,14 @@ public final class AcknowledgementTable {
     /** Sets the votes. If only a tie breaker makes the ring quorate, a quorum is all members. */
     public void setRule(final QuorumRule rule) {
         long total = 0;
+        long fewest = Integer.MAX_VALUE;
         for (int i = 0; i < ring.members().size(); i++) {
             votes[i] = rule.votesOf(ring.members().get(i));
             total += votes[i];
+            fewest = ring.members().get(i) == ring.myId ? fewest : Math.min(fewest, votes[i]);
         }
         quorum = Math.min(total, rule.quorumVotes());
+        isQuorumWithAnyOther = rule.votesOf(ring.myId) + fewest >= quorum;
     }
 
     /** Records that a node holds all frames up to {@code aru}, and {@code aru + 1 + i} for each bit i of the mask. */
@@ -101,13 +105,8 @@ public final class AcknowledgementTable {
         return holders >= quorum;
     }
 
-    /** Returns whether a member and each other member are a quorum, so that no receiver waits for its messages. */
-    public boolean isQuorumWithAnyOther(final int nodeId) {
-        final int sender = ring.members().indexOf(nodeId);
-        boolean isQuorum = true;
-        for (int member = 0; isQuorum && member < ring.members().size(); member++) {
-            isQuorum = member == sender || (long) votes[sender] + votes[member] >= quorum;
-        }
-        return isQuorum;
+    /** Returns whether this node and each other member are a quorum, so that no receiver waits for its messages. */
+    public boolean isQuorumWithAnyOther() {
+        return isQuorumWithAnyOther;
     }
 }

@@ -422,7 +422,7 @@ public final class McastSender {
             return false;
         }
         final boolean isForAll = ring.members().size() <= ACKNOWLEDGE_TO_ALL_MAX
-                && !receiveWindow.acknowledgements.isQuorumWithAnyOther(ring.myId);
+                && !receiveWindow.acknowledgements.isQuorumWithAnyOther();
         multicastNew(
                 frame, seq, isForAll ? McastMessage.ACKNOWLEDGE_TO_ALL : McastMessage.ACKNOWLEDGE_TO_SENDER, nowNs);
         sentReserved += isFurtherPart ? 0 : 1;

@@ -168,7 +168,7 @@ final class Acknowledgements {
                     && McastMessage.systemFrom(frame) == ring.myId
                     && McastMessage.hasFlag(frame, McastMessage.ACKNOWLEDGE_TO_SENDER);
         }
-        return hasDelivered && !table.isQuorumWithAnyOther(ring.myId);
+        return hasDelivered && !table.isQuorumWithAnyOther();
     }
 
     private void encode(final long held) {
