@@ -266,6 +266,7 @@ public final class SafetyChecker {
                 .toList();
         if (alive.size() == nodes.size()
                 || starved
+                || overflows()
                 || !cluster.allGatun() && faults.stream().anyMatch(SafetyChecker::isDelay)
                 || others.size() > 1
                 || !others.stream().allMatch(this::isLastingPartition)) {
@@ -291,9 +292,8 @@ public final class SafetyChecker {
     }
 
     /**
-     * Reloads cause no view and delay no message by more than the token timeout. C corosync has no congestion control, so
-     * with a C member there is no bound on the delay behind a queue that cannot hold one multicast. Its links also
-     * come up so slowly that a few lost pings cost the token, with or without a reload.
+     * Reloads cause no view and delay no message by more than the token timeout. With a C member, links come up so slowly
+     * that a few lost pings cost the token, with or without a reload.
      */
     private void checkReload() {
         if (faults.stream().noneMatch(fault -> fault.kind().isReload())
@@ -302,15 +302,19 @@ public final class SafetyChecker {
             return;
         }
         exercised.add(Invariant.HARMLESS_RELOAD);
-        final boolean overflows = !cluster.allGatun()
-                && faults.stream()
-                        .anyMatch(fault -> fault.kind() == FaultKind.PORT_BYTE_RATE
-                                && fault.size() < (nodes.size() - 1) * MESSAGE_BYTES);
-        if (!history.views.isEmpty() || !overflows && history.longestStallMs() > cluster.tokenMs()) {
+        if (!history.views.isEmpty() || !overflows() && history.longestStallMs() > cluster.tokenMs()) {
             violate(
                     Invariant.HARMLESS_RELOAD,
                     history.views.size() + " views and a stall of " + history.longestStallMs() + " ms");
         }
+    }
+
+    /** Returns true if a queue cannot hold one multicast, and a C member without congestion control sends. */
+    private boolean overflows() {
+        return !cluster.allGatun()
+                && faults.stream()
+                        .anyMatch(fault -> fault.kind() == FaultKind.PORT_BYTE_RATE
+                                && fault.size() < (nodes.size() - 1) * MESSAGE_BYTES);
     }
 
     private static boolean isDelay(final Fault fault) {

@@ -261,6 +261,14 @@ final class SafetyCheckerTest {
     }
 
     @Test
+    void shouldBoundJoinWithACMemberOnlyIfAQueueHoldsAMulticast() {
+        final Episode late =
+                rejoin(FaultKind.PORT_BYTE_RATE, 2 * EXCLUSION_MS + 1).withCNode();
+        late.level(10_000, 11_199).holds();
+        late.level(10_000, 11_200).violates(Invariant.BOUNDED_JOIN);
+    }
+
+    @Test
     void shouldCheckTheFencingDeadlineOutsideTheEnvelope() {
         isolated(LONG_MS)
                 .fault(FaultKind.LINE_RATE, 0, LONG_MS, LINK_2_3, 2, 3)
