@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("interop")
 @Tag("busy")
+@Tag("full")
 final class ChaosRunTest {
     private static final int STEPS = 12;
     private static final List<Long> SEEDS = List.of(18L, 23L, 26L);

@@ -31,16 +31,12 @@ final class SpinModelTest {
     @CsvSource({
         "reservation, -DN=2 -DMAX=4 -DRECOVERY",
         "reservation, -DN=3 -DMAX=3 -DRECOVERY",
-        "reservation, -DN=4 -DMAX=2 -DRECOVERY",
         "reservation, -DN=2 -DMAX=4 -DSAFE",
         "reservation, -DN=3 -DMAX=3 -DSAFE",
-        "reservation, -DN=4 -DMAX=2 -DSAFE",
         "reservation, -DN=2 -DMAX=4 -DPROGRESS",
         "reservation, -DN=3 -DMAX=3 -DPROGRESS",
-        "reservation, -DN=4 -DMAX=2 -DPROGRESS",
         "uniform,     -DN=3 -DMAX=3",
         "uniform,     -DN=4 -DMAX=2",
-        "uniform,     -DN=5 -DMAX=2",
         "exclusion,   -DN=3",
         "exclusion,   -DN=4",
         "deadline,    -DN=3",
@@ -52,7 +48,14 @@ final class SpinModelTest {
 
     @Tag("full")
     @ParameterizedTest
-    @CsvSource({"uniform, -DN=3 -DMAX=4", "uniform, -DN=4 -DMAX=3"})
+    @CsvSource({
+        "reservation, -DN=4 -DMAX=2 -DRECOVERY",
+        "reservation, -DN=4 -DMAX=2 -DSAFE",
+        "reservation, -DN=4 -DMAX=2 -DPROGRESS",
+        "uniform,     -DN=3 -DMAX=4",
+        "uniform,     -DN=4 -DMAX=3",
+        "uniform,     -DN=5 -DMAX=2"
+    })
     void shouldFindNoErrorInLargerModel(final String model, final String switches) {
         assertVerified(verify(model, switches, "-O1"));
     }

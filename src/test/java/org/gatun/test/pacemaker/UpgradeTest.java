@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("busy")
+@Tag("full")
 class UpgradeTest {
     private static final Set<Integer> ALL = Set.of(1, 2, 3);
     private static final String RESOURCES =
@@ -49,7 +50,6 @@ class UpgradeTest {
     }
 
     @Test
-    @Tag("full")
     @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldUpgradeAndRollBackOnDebian13() {
         upgradeAndRollBack(nodes -> nodes.onDebian13().start());
