@@ -399,7 +399,10 @@ public final class SafetyChecker {
             if (!quorum.quorate() && bystanders.contains(quorum.node()) && !isCausedByStops(quorum)) {
                 violate(Invariant.NO_BYSTANDERS, "node " + quorum.node() + " loses quorum" + at(quorum.timeMs()));
             }
-            if (quorum.quorate() && !quorum.members().containsAll(bystanders) && !cluster.twoNode()) {
+            if (quorum.quorate()
+                    && !quorum.members().containsAll(bystanders)
+                    && !cluster.twoNode()
+                    && !hasRival(quorum)) {
                 violate(
                         Invariant.NO_BYSTANDERS,
                         "node " + quorum.node() + " is quorate in " + quorum.members() + at(quorum.timeMs())
@@ -410,8 +413,7 @@ public final class SafetyChecker {
 
     /**
      * Returns true if a node has no quorum although its ring has lost only nodes that have stopped since it last had one.
-     * The running nodes that would complete a quorum were outside that ring, and no node can foresee a stop. A quorum
-     * device may also choose a node that has restarted too late to merge.
+     * The running nodes that would complete a quorum were outside that ring, and no node can foresee a stop.
      */
     private boolean isCausedByStops(final Quorum lost) {
         Quorum last = history.initial.get(lost.node() - 1);
@@ -419,18 +421,22 @@ public final class SafetyChecker {
             last = quorum.node() == lost.node() && quorum.quorate() ? quorum : last;
         }
         final long sinceMs = last.timeMs();
-        final boolean hasRival = cluster.device()
-                && !isMajority(lost.members())
-                && faults.stream()
-                        .anyMatch(f -> f.kind().stopsEngine()
-                                && f.endMs() <= lost.timeMs()
-                                && f.endMs() > lost.timeMs() - cluster.tokenMs());
-        return (hasRival || !isQuorum(lost.members()))
+        return (hasRival(lost) || !isQuorum(lost.members()))
                 && last.members().stream()
                         .filter(node -> !lost.members().contains(node))
                         .allMatch(node -> faults.stream()
                                 .anyMatch(
                                         f -> f.stops(node) && f.startMs() >= sinceMs && f.startMs() <= lost.timeMs()));
+    }
+
+    /** Returns true if a quorum device chooses between this ring and another, because a restart came too late to merge. */
+    private boolean hasRival(final Quorum ring) {
+        return cluster.device()
+                && !isMajority(ring.members())
+                && faults.stream()
+                        .anyMatch(f -> f.kind().stopsEngine()
+                                && f.endMs() <= ring.timeMs()
+                                && f.endMs() > ring.timeMs() - cluster.tokenMs());
     }
 
     /**

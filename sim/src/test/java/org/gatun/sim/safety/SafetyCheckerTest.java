@@ -195,6 +195,7 @@ final class SafetyCheckerTest {
                 .votes(1, 1, 2)
                 .withDevice()
                 .ring(EXCLUSION_MS, false, 1, 2)
+                .ring(EXCLUSION_MS, true, 3)
                 .ring(EXCLUSION_MS + 200, true, 1, 2, 3);
         restartAt.apply(EXCLUSION_MS).holds();
         restartAt.apply(EXCLUSION_MS + 1).violates(Invariant.NO_BYSTANDERS);
