@@ -6,7 +6,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
@@ -16,8 +15,8 @@ import org.gatun.natives.linux.ProcessSyscalls;
 /**
  * A bash process that sends an {@link ExitNotice} by UDP when this process has exited.
  *
- * <p>The companion reads its script, the notice and the destinations from a pipe, so none of them appears in the
- * process list. It sends only if two independent conditions hold: the pipe is at end of file, and this process no
+ * <p>The companion reads its script and the notice from a pipe, so neither appears in the process list. Its standard
+ * output is the {@link PipeMailbox} of the destinations, which it reads only at the end. It sends only if two independent conditions hold: the pipe is at end of file, and this process no
  * longer has an address space. The kernel releases the address space of a process before it closes its descriptors. If
  * the pipe is closed for any other reason, the companion exits without sending.
  *
@@ -40,21 +39,21 @@ record ExitNoticeProcess(int pipe) implements AutoCloseable {
     private static final String SCRIPT = """
         trap '' HUP INT QUIT TERM; {
           read -r notice
-          while read -r line; do
-            case $line in to:*) destinations=${line#to:} ;; esac
-          done
-          [[ -z $destinations || -e /proc/$1/exe ]] && exit
+          while read -r; do :; done
+          [[ ! -e /proc/$1/exe ]] && read -r -t 1 destinations </proc/self/fd/1 || exit
           send() { for to in $destinations; do printf %s "$notice" >"/dev/udp/$to"; done; }
           send; sleep 0.01; send; sleep 0.03; send
         } <&0 & exit
         """;
 
     /**
-     * Starts a companion that has no destinations yet. It inherits no descriptor, environment or real-time priority.
+     * Starts a companion. It inherits no other descriptor, environment or real-time priority.
      *
      * @param bash the path of the shell
+     * @param destinations holds words of the form {@code address/port}, with numeric addresses
      */
-    static ExitNoticeProcess start(final String bash, final ExitNotice notice) throws IOException {
+    static ExitNoticeProcess start(final String bash, final ExitNotice notice, final PipeMailbox destinations)
+            throws IOException {
         final int readEnd;
         final ExitNoticeProcess companion;
         try (Arena arena = Arena.ofConfined()) {
@@ -72,7 +71,7 @@ record ExitNoticeProcess(int pipe) implements AutoCloseable {
                             bash, "--norc", "-s", Integer.toString(ProcessSyscalls.getpid()), NAME)
                     .directory(new File("/"))
                     .redirectInput(new File("/proc/self/fd/" + readEnd))
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectOutput(destinations.path())
                     .redirectError(ProcessBuilder.Redirect.DISCARD);
             builder.environment().clear();
             final Process shell = builder.start();
@@ -87,16 +86,6 @@ record ExitNoticeProcess(int pipe) implements AutoCloseable {
                 companion.close();
             }
         }
-    }
-
-    /**
-     * Replaces the addresses to which the companion process will send the exit notice.
-     *
-     * @param destinations each of the form {@code address/port}, with a numeric address
-     * @throws IOException if the companion has exited
-     */
-    void setDestinations(final List<String> destinations) throws IOException {
-        write("to:" + String.join(" ", destinations) + "\n");
     }
 
     /**

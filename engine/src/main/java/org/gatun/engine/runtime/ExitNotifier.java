@@ -21,10 +21,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Arranges for the other members to receive this engine's {@link ExitNotice} when the process exits. A thread of its
- * own keeps an {@link ExitNoticeProcess} running and its destinations current, for the life of the process. Without a
- * companion the other members fall back to their timeouts.
+ * own keeps an {@link ExitNoticeProcess} running, for the life of the process. Without a companion the other members fall
+ * back to their timeouts.
  *
- * <p>Thread-safe. No method blocks.
+ * <p>A change of the recipients has taken effect when its method returns. A node takes the notice as proof that the
+ * sender has been in no ring without it, so no later ring may run before that.
+ *
+ * <p>Confined to the ring thread. No method blocks.
  */
 final class ExitNotifier {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -33,18 +36,29 @@ final class ExitNotifier {
     private static final long MAX_BACKOFF_NS = TimeUnit.HOURS.toNanos(1);
 
     private final ExitNotice notice;
-    private final Thread thread =
-            Thread.ofPlatform().name("exit-notifier").daemon().unstarted(this::run);
-    private volatile TotemSettings settings;
-    private volatile int[] recipients = {};
-    /** The interface index of each link, by link number. Replaced on each change. */
-    private volatile Map<Integer, Integer> interfaces = Map.of();
+    private final PipeMailbox destinations;
+    /** The interface index of each link, by link number. */
+    private final Map<Integer, Integer> interfaces = new HashMap<>();
 
-    ExitNotifier(final TotemSettings settings) {
+    private TotemSettings settings;
+    private int[] recipients = {};
+
+    private ExitNotifier(final TotemSettings settings, final PipeMailbox destinations) {
         final byte[] secret = new byte[ExitNotice.SECRET_LENGTH];
         new SecureRandom().nextBytes(secret);
         this.notice = new ExitNotice(secret);
         this.settings = settings;
+        this.destinations = destinations;
+    }
+
+    /** Returns a notifier with a new secret, or {@code null} if the process is out of descriptors. */
+    static ExitNotifier create(final TotemSettings settings) {
+        try {
+            return new ExitNotifier(settings, PipeMailbox.open());
+        } catch (final IOException e) {
+            LOG.warn("The engine will send no exit notice: {}", e.getMessage());
+            return null;
+        }
     }
 
     ExitNotice notice() {
@@ -52,35 +66,40 @@ final class ExitNotifier {
     }
 
     void start() {
-        thread.start();
+        Thread.ofPlatform().name("exit-notifier").daemon().start(this::supervise);
     }
 
     /** Sets the ids of the nodes to notify, and takes ownership of the array. The local node is skipped. */
     void setRecipients(final int[] nodeIds) {
         recipients = nodeIds;
-        LockSupport.unpark(thread);
+        publish();
     }
 
     /** Takes the addresses and ports of a reloaded configuration. */
     void reconfigure(final TotemSettings reloaded) {
         settings = reloaded;
-        LockSupport.unpark(thread);
+        publish();
     }
 
     /** Sets the index of a link's interface, which is the scope of link-local destinations. */
-    synchronized void setInterface(final int link, final int index) {
-        final Map<Integer, Integer> changed = new HashMap<>(interfaces);
-        changed.put(link, index);
-        interfaces = changed;
-        LockSupport.unpark(thread);
+    void setInterface(final int link, final int index) {
+        interfaces.put(link, index);
+        publish();
     }
 
-    private void run() {
+    private void publish() {
+        destinations.put(String.join(" ", destinations(settings, recipients, interfaces)));
+    }
+
+    private void supervise() {
         long backoffNs = 0;
         while (true) {
             final long startNs = System.nanoTime();
-            try (ExitNoticeProcess companion = ExitNoticeProcess.start(BASH, notice)) {
-                supervise(companion);
+            try (ExitNoticeProcess companion = ExitNoticeProcess.start(BASH, notice, destinations)) {
+                while (true) {
+                    LockSupport.parkNanos(CHECK_INTERVAL_NS);
+                    companion.checkAlive();
+                }
             } catch (final IOException | OutOfMemoryError e) {
                 // The JDK throws the error when it cannot create the thread that waits for the shell.
                 LOG.warn("The exit notice process is not running and will be restarted: {}", e.getMessage());
@@ -93,24 +112,6 @@ final class ExitNotifier {
             while (System.nanoTime() - endNs < backoffNs) {
                 LockSupport.parkNanos(endNs + backoffNs - System.nanoTime());
             }
-        }
-    }
-
-    /** Keeps the companion's destinations up to date. Never returns normally: throws when the companion has exited. */
-    private void supervise(final ExitNoticeProcess companion) throws IOException {
-        TotemSettings sentSettings = null;
-        int[] sentRecipients = null;
-        Map<Integer, Integer> sentInterfaces = null;
-        while (true) {
-            if (settings == sentSettings && recipients == sentRecipients && interfaces.equals(sentInterfaces)) {
-                companion.checkAlive();
-            } else {
-                sentSettings = settings;
-                sentRecipients = recipients;
-                sentInterfaces = interfaces;
-                companion.setDestinations(destinations(sentSettings, sentRecipients, sentInterfaces));
-            }
-            LockSupport.parkNanos(CHECK_INTERVAL_NS);
         }
     }
 

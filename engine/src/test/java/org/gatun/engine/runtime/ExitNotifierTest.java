@@ -53,14 +53,8 @@ class ExitNotifierTest {
 
     @Test
     void shouldSendOnlyAfterExitDespiteTerminationSignals() throws Exception {
-        final Process engine = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        FakeEngine.class.getName(),
-                        "127.0.0.2/" + peer.getLocalPort())
-                .start();
+        // A destination that cannot be used must not keep the notice from the others.
+        final Process engine = startEngine("127.0.0.3/9", "fe80::1/9 " + peerAddress());
         try {
             assertEquals("ready", engine.inputReader().readLine());
             final ProcessHandle companion = awaitCompanion(engine.pid());
@@ -85,9 +79,23 @@ class ExitNotifierTest {
     }
 
     @Test
+    void shouldNotNotifyAFormerRecipientEvenIfTheNewListIsTooLongForThePipe() throws Exception {
+        final Process engine = startEngine(peerAddress(), "127.0.0.3/9 ".repeat(6000));
+        try {
+            assertEquals("ready", engine.inputReader().readLine());
+            awaitCompanion(engine.pid());
+        } finally {
+            engine.destroyForcibly();
+        }
+        await(() -> companionOf(engine.pid()).isEmpty());
+        assertNothingReceived();
+    }
+
+    @Test
     void shouldNotSendWhenThePipeClosesWhileTheEngineRuns() throws Exception {
-        try (ExitNoticeProcess companion = ExitNoticeProcess.start("/bin/bash", NOTICE)) {
-            companion.setDestinations(List.of("127.0.0.2/" + peer.getLocalPort()));
+        final PipeMailbox destinations = PipeMailbox.open();
+        destinations.put(peerAddress());
+        try (ExitNoticeProcess _ = ExitNoticeProcess.start("/bin/bash", NOTICE, destinations)) {
             awaitCompanion(ProcessSyscalls.getpid());
         }
         await(() -> companionOf(ProcessSyscalls.getpid()).isEmpty());
@@ -96,7 +104,7 @@ class ExitNotifierTest {
 
     @Test
     void shouldReportAKilledCompanion() throws Exception {
-        try (ExitNoticeProcess companion = ExitNoticeProcess.start("/bin/bash", NOTICE)) {
+        try (ExitNoticeProcess companion = ExitNoticeProcess.start("/bin/bash", NOTICE, PipeMailbox.open())) {
             awaitCompanion(ProcessSyscalls.getpid()).destroyForcibly();
             await(() -> !isAlive(companion));
         }
@@ -106,7 +114,7 @@ class ExitNotifierTest {
     void shouldReportAMissingShell() {
         assertThrows(
                 IOException.class,
-                () -> ExitNoticeProcess.start(directory.resolve("bash").toString(), NOTICE));
+                () -> ExitNoticeProcess.start(directory.resolve("bash").toString(), NOTICE, PipeMailbox.open()));
     }
 
     @Test
@@ -121,8 +129,24 @@ class ExitNotifierTest {
     void shouldGenerateNewSecretForEachIncarnation() {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, 5410, "");
         assertNotEquals(
-                new ExitNotifier(settings).notice().text(),
-                new ExitNotifier(settings).notice().text());
+                ExitNotifier.create(settings).notice().text(),
+                ExitNotifier.create(settings).notice().text());
+    }
+
+    private String peerAddress() {
+        return "127.0.0.2/" + peer.getLocalPort();
+    }
+
+    private static Process startEngine(final String formerDestinations, final String destinations) throws IOException {
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        FakeEngine.class.getName(),
+                        formerDestinations,
+                        destinations)
+                .start();
     }
 
     private String receive() throws IOException {
@@ -172,15 +196,15 @@ class ExitNotifierTest {
         }
     }
 
-    /** Starts a companion for the destination in its argument, and runs until it is killed. */
+    /** Starts a companion for the destinations in its first argument, replaces them with the second, and runs until it is killed. */
     static final class FakeEngine {
         private FakeEngine() {}
 
         public static void main(final String[] arguments) throws IOException {
-            final ExitNoticeProcess companion = ExitNoticeProcess.start("/bin/bash", NOTICE);
-            companion.setDestinations(List.of("127.0.0.3/9"));
-            // A destination that cannot be used must not keep the notice from the others.
-            companion.setDestinations(List.of("fe80::1/9", arguments[0]));
+            final PipeMailbox destinations = PipeMailbox.open();
+            destinations.put(arguments[0]);
+            final ExitNoticeProcess companion = ExitNoticeProcess.start("/bin/bash", NOTICE, destinations);
+            destinations.put(arguments[1]);
             companion.checkAlive();
             System.out.println("ready");
             System.in.read();
