@@ -237,6 +237,11 @@ public final class Engine implements EngineControl {
     }
 
     @Override
+    public int tokenTimeoutMs() {
+        return live.tokenTimeoutMs();
+    }
+
+    @Override
     public boolean isEvicted() {
         return ring.isEvicted();
     }

@@ -237,12 +237,14 @@ final class LiveConfiguration {
         keys.put(TOTEM_IN_PROGRESS, NO);
         keys.put(IN_PROGRESS, NO);
         changing = false;
-        waiting.remove().accept(new EngineControl.Reload(status, newCryptoId));
+        final Consumer<EngineControl.Reload> whenDone = waiting.remove();
         if (waiting.isEmpty()) {
             ring.resumeToken();
         } else {
             readFile();
         }
+        // Last, because it may request the next reload.
+        whenDone.accept(new EngineControl.Reload(status, newCryptoId));
     }
 
     private void totemKeyChanged() {

@@ -38,6 +38,9 @@ public interface EngineControl {
     /** Returns true if every member of the last installed ring supports safe delivery. */
     boolean supportsSafeDelivery();
 
+    /** Returns the effective token timeout in milliseconds. */
+    int tokenTimeoutMs();
+
     /** Returns true while this node synchronises a ring of its own because a quorum has evicted it. */
     boolean isEvicted();
 

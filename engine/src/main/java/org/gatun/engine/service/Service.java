@@ -35,6 +35,11 @@ public abstract class Service {
         return true;
     }
 
+    /** Returns whether the service's messages wait for an earlier reload; see {@link ReloadBarrier}. */
+    public boolean dependsOnConfiguration() {
+        return false;
+    }
+
     /** Returns the shutdown priority. Services with a higher priority stop first. */
     public int stopPriority() {
         return 1;

@@ -70,6 +70,10 @@ public final class ServiceContext {
         return manager.timers;
     }
 
+    public ReloadBarrier reloadBarrier() {
+        return manager.reloadBarrier;
+    }
+
     public NodeDirectory nodes() {
         return manager.nodes;
     }

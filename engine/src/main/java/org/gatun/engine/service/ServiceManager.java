@@ -46,6 +46,7 @@ public final class ServiceManager implements TotemGroupListener {
     final ArrayDeque<Runnable> afterToken = new ArrayDeque<>();
     final Synchroniser synchroniser;
     final FlowControl flowControl;
+    final ReloadBarrier reloadBarrier;
 
     private final ClientSessionRegistry sessions;
     private final ServiceContext[] services = new ServiceContext[SERVICES_MAX];
@@ -84,6 +85,7 @@ public final class ServiceManager implements TotemGroupListener {
         this.control = control;
         this.timers = new ServiceTimers(clock);
         this.stopTimer = timers.create(this::stopped);
+        this.reloadBarrier = new ReloadBarrier(timers, this::dispatch);
         this.memberKeys = new MemberCmapKeys(config, nodes);
         this.synchroniser = new Synchroniser(groups, this::onSyncStarted, this::onSyncCompleted);
         this.flowControl = new FlowControl(groups, sessions, services, synchroniser, timers);
@@ -180,9 +182,15 @@ public final class ServiceManager implements TotemGroupListener {
         if (foreignOrder) {
             logDiscarded(nodeId, "the sender uses a different byte order");
         } else if (group == GroupName.SYNC) {
+            reloadBarrier.open();
             synchroniser.onMessage(nodeId, reader.wrap(message, offset, length));
         } else {
-            dispatch(nodeId, reader.wrap(message, offset, length));
+            final ServiceContext context = recipient(reader.wrap(message, offset, length));
+            if (context != null && context.service.dependsOnConfiguration()) {
+                reloadBarrier.deliver(reader, nodeId);
+            } else {
+                dispatch(reader, nodeId);
+            }
         }
     }
 
@@ -193,6 +201,7 @@ public final class ServiceManager implements TotemGroupListener {
             final int[] newMembers,
             final int[] left,
             final int[] joined) {
+        reloadBarrier.open();
         if (!stopping) {
             members = newMembers;
             memberKeys.update(left, joined);
@@ -228,15 +237,19 @@ public final class ServiceManager implements TotemGroupListener {
         return Arrays.stream(services).filter(Objects::nonNull).map(context -> context.service);
     }
 
-    private void dispatch(final int nodeId, final MessageReader message) {
-        final int id = message.getInt(RequestHeader.ID);
-        final int service = id >>> 16;
-        final ServiceContext context = service < SERVICES_MAX ? services[service] : null;
+    /** Returns the service that a message is for, or {@code null} if it is not loaded. */
+    private ServiceContext recipient(final MessageReader message) {
+        final int service = message.getInt(RequestHeader.ID) >>> 16;
+        return service < SERVICES_MAX ? services[service] : null;
+    }
+
+    private void dispatch(final MessageReader message, final int nodeId) {
+        final ServiceContext context = recipient(message);
         if (context == null) {
             return;
         }
         final String name = context.service.fullName;
-        final int function = id & 0xffff;
+        final int function = message.getInt(RequestHeader.ID) & 0xffff;
         final int maxId = context.functions.size() - 1;
         if (function > maxId) {
             logDiscarded(nodeId, "unknown message " + function + " for service " + name + " (max id " + maxId + ")");

@@ -130,6 +130,11 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     }
 
     @Override
+    public int tokenTimeoutMs() {
+        return 3000;
+    }
+
+    @Override
     public boolean isEvicted() {
         return false;
     }

@@ -5,9 +5,7 @@ import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.LogControl;
@@ -28,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * The cfg service (id 1): status queries, shutdown, node kill and configuration reload. Its executive messages are:
  * <pre>
  *  message        fn  length   offset  type      field
- *  RING_REENABLE   0      32       16  source16  never sent since corosync 3
+ *  RELOADED        0      32       16  source16  only from Gatun: that of a RELOAD that the sender has finished.
+ *                                                 C corosync ignores this id, which was RING_REENABLE before version 3
  *  KILL_NODE       1     288       16  u32       node id
  *                                  24  name264   reason; the length includes the NUL terminator
  *  SHUTDOWN        2      16
@@ -42,7 +41,7 @@ public final class CfgService extends Service {
     /** The id of the cfg service in node-to-node messages. */
     public static final int ID = 1;
 
-    private static final int RING_REENABLE = 0;
+    private static final int RELOADED = 0;
     private static final int KILL_NODE = 1;
     private static final int SHUTDOWN = 2;
     private static final int RELOAD = 3;
@@ -67,19 +66,23 @@ public final class CfgService extends Service {
     private static final Logger LOGGER = LoggerFactory.getLogger("CFG");
 
     private final MessageWriter writer = new MessageWriter();
-    /** Clients waiting for a reload to complete, by the connection number that is attached to each session. */
-    private final Map<Long, ClientSession> reloading = new HashMap<>();
 
     private ServiceContext context;
     private ShutdownVote shutdown;
+    private ReloadRequests reloads;
     private ServiceTimers.Timer cryptoRetry;
     private CryptoReconfiguration cryptoChange;
     private long cryptoId;
     private int unsentCryptoPhase;
-    private long connectionCount;
+    private long lastCookie;
 
     public CfgService() {
         super(ID, "cfg", "corosync configuration service", "cfg");
+    }
+
+    @Override
+    public boolean dependsOnConfiguration() {
+        return true;
     }
 
     @Override
@@ -89,7 +92,8 @@ public final class CfgService extends Service {
         cryptoChange = new CryptoReconfiguration(
                 context.control(), context.timers(), this::members, () -> sendCrypto(PHASE_CLEAN_UP));
         cryptoRetry = context.timers().create(() -> sendCrypto(unsentCryptoPhase));
-        context.onMessage(RING_REENABLE, 0, (message, nodeId) -> {});
+        reloads = new ReloadRequests(context.timers());
+        context.onMessage(RELOADED, RELOAD_LENGTH, this::onReloaded);
         context.onMessage(KILL_NODE, KILL_LENGTH, this::onKillNode);
         context.onMessage(SHUTDOWN, 0, (message, nodeId) -> onShutdown(nodeId));
         context.onMessage(RELOAD, RELOAD_LENGTH, this::onReload);
@@ -114,19 +118,15 @@ public final class CfgService extends Service {
     @Override
     public void membershipChanged(final int[] left, final int[] joined) {
         Arrays.stream(left).forEach(cryptoChange::left);
+        Arrays.stream(left).forEach(reloads::onLeft);
         if (joined.length > 0 && cryptoChange.isWaitingForLoads()) {
             sendCrypto(PHASE_ACTIVATE);
         }
     }
 
     @Override
-    public void connected(final ClientSession session) {
-        session.attach(++connectionCount);
-    }
-
-    @Override
     public void disconnected(final ClientSession session) {
-        reloading.values().remove(session);
+        reloads.onDisconnected(session);
         shutdown.disconnected(session);
     }
 
@@ -148,13 +148,16 @@ public final class CfgService extends Service {
     }
 
     private void reload(final ClientSession session) {
-        final long cookie = (Long) session.attachment();
-        writer.begin(RELOAD_LENGTH).putInt(NODE_ID, context.localNodeId()).putLong(RELOAD_COOKIE, cookie);
-        if (context.multicast(RELOAD, writer)) {
-            reloading.put(cookie, session);
+        if (sendReload(RELOAD, context.localNodeId(), ++lastCookie)) {
+            reloads.add(lastCookie, session);
         } else {
             writer.replyStatus(session, CfgMessages.RELOAD_RESPONSE, CsError.TRY_AGAIN);
         }
+    }
+
+    private boolean sendReload(final int function, final int requester, final long cookie) {
+        return context.multicast(
+                function, writer.begin(RELOAD_LENGTH).putInt(NODE_ID, requester).putLong(RELOAD_COOKIE, cookie));
     }
 
     private void reopenLogs(final ClientSession session) {
@@ -181,6 +184,17 @@ public final class CfgService extends Service {
     private void onReload(final MessageReader message, final int nodeId) {
         LOGGER.info(LogMarkers.NOTICE, "Config reload requested by node {}", Integer.toUnsignedString(nodeId));
         final long cookie = message.getLong(RELOAD_COOKIE);
+        final boolean isOwn = nodeId == context.localNodeId();
+        // C corosync blocks while it reads its file, and would lose the ring after this time.
+        final long limitNs = context.control().tokenTimeoutMs() * 1_000_000L;
+        // Only a ring of Gatun nodes has safe delivery, and a C node does not report that it has finished.
+        final boolean reports = context.control().supportsSafeDelivery();
+        if (isOwn) {
+            reloads.onStarted(cookie, reports ? members() : Set.of(), limitNs);
+        }
+        if (!cryptoChange.isReloading()) {
+            context.reloadBarrier().close(limitNs);
+        }
         cryptoChange.onReloadStarted();
         context.control().reload(result -> {
             cryptoChange.onReloadFinished();
@@ -189,11 +203,24 @@ public final class CfgService extends Service {
                 sendCrypto(PHASE_ACTIVATE);
                 cryptoChange.begin(cryptoId);
             }
-            final ClientSession session = nodeId == context.localNodeId() ? reloading.remove(cookie) : null;
-            if (session != null) {
-                writer.replyStatus(session, CfgMessages.RELOAD_RESPONSE, result.error());
+            if (reports) {
+                sendReload(RELOADED, nodeId, cookie);
             }
+            if (isOwn) {
+                // The reload may have removed members, whose reports can no longer arrive.
+                members().stream()
+                        .filter(member -> context.nodes().addresses(member).isEmpty())
+                        .forEach(reloads::onLeft);
+                reloads.onLocalResult(cookie, result.error());
+            }
+            context.reloadBarrier().open();
         });
+    }
+
+    private void onReloaded(final MessageReader message, final int nodeId) {
+        if (message.getInt(NODE_ID) == context.localNodeId()) {
+            reloads.onFinished(message.getLong(RELOAD_COOKIE), nodeId);
+        }
     }
 
     private void onCrypto(final MessageReader message, final int nodeId) {

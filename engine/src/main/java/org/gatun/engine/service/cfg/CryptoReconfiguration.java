@@ -80,6 +80,11 @@ final class CryptoReconfiguration {
         reloads++;
     }
 
+    /** Returns whether a reload has started and not finished on this node. */
+    boolean isReloading() {
+        return reloads > 0;
+    }
+
     /** Called when a reload has finished on this node. */
     void onReloadFinished() {
         reloads--;

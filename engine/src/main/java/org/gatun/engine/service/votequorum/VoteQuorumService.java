@@ -2,6 +2,7 @@ package org.gatun.engine.service.votequorum;
 
 import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
+import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
@@ -45,6 +46,8 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     private List<QuorumProblem> loggedProblems = List.of();
     /** The expected votes of the configuration, whatever the members have agreed on since. */
     private int configuredVotes;
+    /** Whether a reload has removed members, whose votes keep the expected votes up until they have left. */
+    private boolean awaitsRemoval;
 
     private boolean synchronising;
     private boolean processed;
@@ -58,6 +61,11 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     @Override
     public boolean isBlockedBySync() {
         return false;
+    }
+
+    @Override
+    public boolean dependsOnConfiguration() {
+        return true;
     }
 
     @Override
@@ -174,10 +182,22 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         if (count.us.votes != votes) {
             messages.sendReconfigure(count.us.id, count.us.votes, VoteMessages.PARAM_VOTES);
         }
-        // A peer that has read its file sooner may already have set the new value. In C corosync all nodes announce it.
-        if (count.us.expectedVotes != expected || configuredVotes != configured) {
-            messages.sendReconfigure(count.us.id, count.us.expectedVotes, VoteMessages.PARAM_EXPECTED_VOTES);
+        // The votes present raise the expected votes, also while only some members have announced their new votes. So
+        // each
+        // of those announces the expected votes too. If this node is late, a peer has already set them here.
+        if (count.us.votes != votes || count.us.expectedVotes != expected || configuredVotes != configured) {
+            announceExpectedVotes();
+            awaitsRemoval = hasRemovedMember();
         }
+    }
+
+    private void announceExpectedVotes() {
+        messages.sendReconfigure(count.us.id, configuredVotes, VoteMessages.PARAM_EXPECTED_VOTES);
+    }
+
+    private boolean hasRemovedMember() {
+        return Arrays.stream(count.members)
+                .anyMatch(id -> context.nodes().addresses(id).isEmpty());
     }
 
     private void applySettings(final boolean publishesTieBreaker) {
@@ -390,6 +410,10 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         synchronising = false;
         onRecalculated();
         onQuorateChanged();
+        if (awaitsRemoval && !hasRemovedMember()) {
+            awaitsRemoval = false;
+            announceExpectedVotes();
+        }
     }
 
     @Override

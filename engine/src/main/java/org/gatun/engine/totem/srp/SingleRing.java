@@ -417,7 +417,8 @@ public final class SingleRing implements TransportListener {
      * the token before it has loaded the new key.
      */
     public void deferToken(final long nowNs) {
-        if (ring.hasCMember()) {
+        // A series of reloads must not use up the token timeout.
+        if (ring.hasCMember() && !ring.timers.isArmed(RingTimers.TOKEN_DEFERRAL)) {
             ring.timers.arm(RingTimers.TOKEN_DEFERRAL, ring.parameters().tokenLossMs() / 5, nowNs);
         }
     }

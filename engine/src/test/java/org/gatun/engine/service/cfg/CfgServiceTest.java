@@ -271,17 +271,54 @@ final class CfgServiceTest {
     }
 
     @Test
-    void shouldReloadOnAllNodesAndRespondAfterLocalReload() {
+    void shouldRespondWithTheLocalResultWhenAllMembersHaveReloaded() {
         one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
-        two.completeReload(new EngineControl.Reload(CsError.OK, 0));
-        assertTrue(session.responses().isEmpty());
         one.completeReload(new EngineControl.Reload(CsError.INVALID_PARAM, 0));
+        ring.run();
+        assertTrue(session.responses().isEmpty());
+        two.completeReload(new EngineControl.Reload(CsError.OK, 0));
+        ring.run();
         final MemorySegment response = session.response();
         assertEquals(CfgMessages.RELOAD_RESPONSE, ResponseHeader.id(response, 0));
         assertEquals(CsError.INVALID_PARAM, error(response));
         assertEquals(List.of("reload"), one.control());
         assertEquals(List.of("reload"), two.control());
+    }
+
+    @Test
+    void shouldWaitForAHungDiskOfAnotherMemberForOneTokenTimeout() {
+        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        ring.run();
+        one.completeReload(new EngineControl.Reload(CsError.OK, 0));
+        ring.run();
+        one.doWork(2_999_999_999L);
+        assertTrue(session.responses().isEmpty());
+        one.doWork(3_000_000_000L);
+        assertEquals(CsError.OK, error(session.response()));
+    }
+
+    @Test
+    void shouldDeliverLaterMessagesAfterEachEarlierReload() {
+        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        call(session, CfgMessages.KILL_NODE, 288, 2);
+        ring.run();
+        assertEquals(List.of("reload"), two.control());
+        two.completeReload(new EngineControl.Reload(CsError.OK, 0));
+        assertEquals(List.of("reload", "reload"), two.control());
+        two.completeReload(new EngineControl.Reload(CsError.INVALID_PARAM, 0));
+        assertEquals(List.of("reload", "reload", "exit now 255"), two.control());
+    }
+
+    @Test
+    void shouldDelayMessagesOnlyOnceWhileTheDiskHangs() {
+        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        call(session, CfgMessages.KILL_NODE, 288, 2);
+        ring.run();
+        two.doWork(3_000_000_000L);
+        assertEquals(List.of("reload", "reload", "exit now 255"), two.control());
     }
 
     @Test
