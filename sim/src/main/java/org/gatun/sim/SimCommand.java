@@ -48,6 +48,11 @@ public final class SimCommand implements Callable<Integer> {
     private boolean racks;
 
     @Option(
+            names = "--reloads",
+            description = "With --safety, runs reloads that add, remove and reweigh nodes, with slow disks.")
+    private boolean reloads;
+
+    @Option(
             names = "--engine",
             paramLabel = "ENGINE",
             description =
@@ -142,8 +147,9 @@ public final class SimCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "--engine needs --safety, which takes no --load, --diagrams, --diagram or --scale");
         }
-        if (racks && (!safety || engine != null)) {
-            throw new ParameterException(spec.commandLine(), "--racks needs --safety, and takes no --engine");
+        if ((racks || reloads) && (!safety || engine != null || racks == reloads)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--racks and --reloads need --safety, and exclude each other and --engine");
         }
         SimLog.off();
         final long endNs = System.nanoTime() + (long) (minutes * 60e9);
@@ -161,9 +167,7 @@ public final class SimCommand implements Callable<Integer> {
             sizes.forEach(nodes -> System.out.println(ScalabilitySimulation.of(nodes)));
             return 0;
         }
-        final SimRunner runner = racks
-                ? SimRunner.racks(System.out)
-                : safety ? SimRunner.safety(engine, System.out) : SimRunner.random(load, System.out);
+        final SimRunner runner = runner();
         runner.traces = traces;
         runner.diagrams = diagrams;
         runner.faults = faults;
@@ -172,5 +176,15 @@ public final class SimCommand implements Callable<Integer> {
             runner.draw(seed, diagram);
         }
         return summary.failed.isEmpty() ? 0 : 1;
+    }
+
+    private SimRunner runner() {
+        if (!safety) {
+            return SimRunner.random(load, System.out);
+        }
+        if (reloads) {
+            return SimRunner.reloads(System.out);
+        }
+        return racks ? SimRunner.racks(System.out) : SimRunner.safety(engine, System.out);
     }
 }

@@ -17,6 +17,7 @@ import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.SimWorkload;
 import org.gatun.sim.run.RandomScenario;
+import org.gatun.sim.run.ReloadScenario;
 import org.gatun.sim.run.SafetyScenario;
 import org.gatun.sim.run.Scenario;
 import org.gatun.sim.run.SimResult;
@@ -73,6 +74,11 @@ final class SimRunner {
     /** Returns a runner of {@link SafetyScenario#ofRacks}. */
     static SimRunner racks(final PrintStream out) {
         return new SimRunner(SafetyScenario::ofRacks, " --safety --racks", out);
+    }
+
+    /** Returns a runner of {@link ReloadScenario}s. */
+    static SimRunner reloads(final PrintStream out) {
+        return new SimRunner(ReloadScenario::of, " --safety --reloads", out);
     }
 
     /**

@@ -1,5 +1,6 @@
 package org.gatun.sim.cluster;
 
+import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
@@ -13,8 +14,11 @@ final class ReloadClient extends SimSession {
     private static final int PID = 98;
     private static final long RETRY_NS = 100_000_000L;
 
-    ReloadClient(final SimHost host) {
+    private final Runnable whenDone;
+
+    ReloadClient(final SimHost host, final Runnable whenDone) {
         super(host, CfgService.ID, PID);
+        this.whenDone = whenDone;
     }
 
     void requestReload() {
@@ -25,11 +29,13 @@ final class ReloadClient extends SimSession {
     }
 
     @Override
-    void onResponse(final int error) {
+    void onResponse(final int error, final MemorySegment response) {
         if (error == CsError.TRY_AGAIN.code() && !host.engine.synchronised) {
-            host.cluster.later(RETRY_NS, host.clients::requestReload);
+            host.cluster.later(RETRY_NS, () -> host.clients.requestReload(whenDone));
         } else if (error != CsError.OK.code()) {
             throw new AssertionError("the reload failed: error=" + error);
+        } else {
+            whenDone.run();
         }
     }
 }

@@ -277,7 +277,12 @@ public final class SimClients implements ClientServer {
 
     /** Requests a cluster-wide reload, like {@code corosync-cfgtool -R}. */
     public void requestReload() {
-        new ReloadClient(host).requestReload();
+        requestReload(() -> {});
+    }
+
+    /** Requests a cluster-wide reload, and runs an action when the engine has confirmed it. */
+    public void requestReload(final Runnable whenDone) {
+        new ReloadClient(host, whenDone).requestReload();
         host.wake();
     }
 

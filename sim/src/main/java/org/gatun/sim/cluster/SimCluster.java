@@ -259,6 +259,11 @@ public final class SimCluster {
         return fault;
     }
 
+    /** Replaces the nodelist in the files of all hosts, given the votes by node id. It requests no reload. */
+    public void setNodelist(final Map<Integer, Integer> nodelist) {
+        revision = new Revision(revision.file(), revision.key(), Map.copyOf(nodelist));
+    }
+
     /** Ends a fault now. */
     public void end(final Fault fault) {
         observer.fault(nowNs(), fault, false);

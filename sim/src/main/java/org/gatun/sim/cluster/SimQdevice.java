@@ -93,7 +93,7 @@ final class SimQdevice extends SimSession {
     }
 
     @Override
-    void onResponse(final int error) {
+    void onResponse(final int error, final MemorySegment response) {
         // A poll may name a ring that the engine has just replaced. The event with the new ring follows.
         if (error != CsError.OK.code() && error != CsError.MESSAGE_ERROR.code()) {
             throw new AssertionError("node " + host.id + " refuses its quorum device: error=" + error);

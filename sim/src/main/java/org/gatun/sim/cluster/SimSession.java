@@ -58,8 +58,8 @@ abstract class SimSession implements ClientSession {
         return lastError == CsError.OK.code();
     }
 
-    /** Called with the error code of each response. */
-    void onResponse(final int error) {
+    /** Called with each response and its error code. */
+    void onResponse(final int error, final MemorySegment response) {
         // By default, the result of send() is enough.
     }
 
@@ -71,7 +71,7 @@ abstract class SimSession implements ClientSession {
     @Override
     public final void respond(final MemorySegment message, final long offset, final int length) {
         lastError = ResponseHeader.error(message, offset);
-        onResponse(lastError);
+        onResponse(lastError, message.asSlice(offset, length));
     }
 
     @Override

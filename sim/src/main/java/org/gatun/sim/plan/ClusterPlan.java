@@ -4,8 +4,10 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.TreeMap;
 import org.gatun.engine.config.model.SessionSettings;
 
 /**
@@ -41,10 +43,15 @@ public final class ClusterPlan implements Cloneable {
      *
      * @param file selects link priorities, compression and the spare link
      * @param key selects key, cipher and hash
+     * @param nodelist the votes by node id, or an empty map for all nodes with the plan's votes
      */
-    public record Revision(int file, int key) {
+    public record Revision(int file, int key, Map<Integer, Integer> nodelist) {
         /** The configuration before any reload. */
         public static final Revision FIRST = new Revision(0, 0);
+
+        public Revision(final int file, final int key) {
+            this(file, key, Map.of());
+        }
     }
 
     /** The source of all randomness in a run. */
@@ -160,6 +167,15 @@ public final class ClusterPlan implements Cloneable {
         return links + 1;
     }
 
+    /** Returns a new map of the configured votes, in the order of the node ids. */
+    public Map<Integer, Integer> nodelist(final Revision revision) {
+        final Map<Integer, Integer> nodelist = new TreeMap<>(revision.nodelist());
+        for (int id = 1; revision.nodelist().isEmpty() && id <= nodes(); id++) {
+            nodelist.put(id, votes.get(id - 1));
+        }
+        return nodelist;
+    }
+
     /** Returns a node's {@code corosync.conf}. */
     public String configuration(final int node, final Revision revision) {
         final List<String> lines = new ArrayList<>(List.of("totem {", "version: 2", "cluster_name: simulated"));
@@ -178,8 +194,9 @@ public final class ClusterPlan implements Cloneable {
             lines.add("key: " + new String(random.ints(KEY_CHARACTERS, 'a', 'z').toArray(), 0, KEY_CHARACTERS));
         }
         lines.addAll(List.of("}", "nodelist {"));
-        for (int id = 1; id <= nodes(); id++) {
-            lines.addAll(List.of("node {", "nodeid: " + id, "name: node" + id, "quorum_votes: " + votes.get(id - 1)));
+        for (final Map.Entry<Integer, Integer> entry : nodelist(revision).entrySet()) {
+            final int id = entry.getKey();
+            lines.addAll(List.of("node {", "nodeid: " + id, "name: node" + id, "quorum_votes: " + entry.getValue()));
             for (int link = 0; link < Math.max(1, links + revision.file() % 2); link++) {
                 lines.add("ring" + link + "_addr: " + address(id, link).getHostAddress());
             }

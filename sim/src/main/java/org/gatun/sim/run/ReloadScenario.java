@@ -1,0 +1,203 @@
+package org.gatun.sim.run;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.gatun.sim.cluster.SimCluster;
+import org.gatun.sim.cluster.SimHost;
+import org.gatun.sim.cluster.SimObserver;
+import org.gatun.sim.cluster.VoteClient;
+import org.gatun.sim.plan.ClusterPlan;
+import org.gatun.sim.plan.Fault;
+import org.gatun.sim.plan.FaultKind;
+
+/**
+ * Reloads that add, remove and reweigh nodes, while disks are slow. Removed nodes keep running until the others have
+ * continued without them. These rules are checked:
+ *
+ * <ul>
+ *   <li>No node leaves that the nodelist keeps, and no two rings without a common node are ever quorate at once.
+ *   <li>Adding or removing nodes costs no quorum that both nodelists allow.
+ *   <li>A node counts the old votes until it has read its file, for up to the token timeout.
+ *   <li>After each reload, all nodes count the configured votes.
+ *   <li>Expected votes that are set when a reload has returned stay set, unless a disk is slower than the token timeout.
+ * </ul>
+ *
+ * @param faults the slow disk of each reload, in order
+ */
+public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Scenario {
+    private static final int RELOADS = 8;
+    private static final int NODES_MIN = 3;
+    private static final int VOTES_MAX = 3;
+    private static final int TOKEN_MS = 3000;
+    /** How long a disk takes. The last two outlast the token timeout, and the exclusion of a node. */
+    private static final List<Integer> DISK_MS = List.of(1, 100, 100, 1000, 1000, 4000, 9000);
+
+    /** Returns the scenario of a seed: 4 to 7 hosts, of which some may stand in for C corosync. */
+    public static ReloadScenario of(final long seed) {
+        final Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+        final ClusterPlan plan = new ClusterPlan(seed, random.nextInt(4, 8));
+        if (random.nextInt(4) == 0) {
+            plan.engines = new ArrayList<>(plan.engines);
+            plan.engines.set(random.nextInt(plan.nodes()), ClusterPlan.Engine.C_STAND_IN);
+        }
+        // The simulated udpu has no nodelist.
+        plan.links = random.nextInt(1, 3);
+        plan.tokenMs = TOKEN_MS;
+        plan.tokenGrows = false;
+        plan.busy = random.nextInt(4) == 0;
+        return new ReloadScenario(
+                plan,
+                IntStream.range(0, RELOADS)
+                        .mapToObj(_ -> Fault.ofNode(
+                                FaultKind.SLOW_THREADS,
+                                1 + random.nextInt(plan.nodes()),
+                                ClusterPlan.pick(random, DISK_MS)))
+                        .toList());
+    }
+
+    @Override
+    public SimResult run(final IntPredicate injects) {
+        final Run run = new Run();
+        return SimResult.of(plan, run, cluster -> run.play(this, cluster, injects));
+    }
+
+    private static int sum(final Map<Integer, Integer> nodelist) {
+        return nodelist.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    private static final class Run implements SimObserver {
+        /** The members of each node that is quorate now. */
+        private final Map<Integer, List<Integer>> quorate = new HashMap<>();
+
+        private SimCluster cluster;
+        private Random random;
+        private Map<Integer, Integer> nodelist;
+        /** The nodes that must stay together during the current reload. */
+        private List<Integer> kept = List.of();
+
+        private boolean keepsQuorum;
+
+        void play(final ReloadScenario scenario, final SimCluster simulated, final IntPredicate injects) {
+            cluster = simulated;
+            nodelist = scenario.plan.nodelist(cluster.revision());
+            cluster.hosts().forEach(SimHost::start);
+            awaitVotes(sum(nodelist));
+            for (int i = 0; i < scenario.faults.size(); i++) {
+                random = scenario.plan.random(17, i);
+                if (injects.test(i)) {
+                    reload(scenario.faults.get(i));
+                }
+            }
+        }
+
+        private void reload(final Fault slowDisk) {
+            final Map<Integer, Integer> before = nodelist;
+            final boolean reweighs = random.nextInt(3) == 0;
+            nodelist = reweighs ? reweigh(before) : resize(before);
+            kept = before.keySet().stream().filter(nodelist::containsKey).toList();
+            keepsQuorum = !reweighs && 2 * kept.stream().mapToInt(before::get).sum() > sum(nodelist);
+            cluster.setNodelist(nodelist);
+            final long endMs = cluster.nowMs() + slowDisk.level();
+            cluster.begin(slowDisk.during(cluster.nowMs(), endMs));
+            final boolean setsVotes = reweighs
+                    && slowDisk.level() < TOKEN_MS
+                    && cluster.hosts().stream().allMatch(SimHost::isGatun);
+            final AtomicBoolean isDone = new AtomicBoolean();
+            final SimHost requester = cluster.host(ClusterPlan.pick(random, kept));
+            requester.clients.requestReload(() -> cluster.at(cluster.nowNs(), () -> {
+                isDone.set(true);
+                if (setsVotes) {
+                    new VoteClient(requester).setExpected(sum(nodelist) + 1);
+                }
+            }));
+            final int slow = slowDisk.culprits().getFirst();
+            if (kept.contains(slow)) {
+                cluster.run(Math.min(slowDisk.level(), TOKEN_MS - 100) - 1);
+                checkVotes(cluster.host(slow), sum(before), before);
+            }
+            cluster.await("the response to the reload", isDone::get);
+            cluster.run(Math.max(0, endMs - cluster.nowMs()) + TOKEN_MS);
+            cluster.await("a ring of the remaining nodes", () -> SimCluster.isOneRing(hosts(kept)));
+            for (final SimHost host : cluster.hosts()) {
+                if (before.containsKey(host.id) && !nodelist.containsKey(host.id)) {
+                    cluster.begin(Fault.ofNode(FaultKind.KILL, host.id, 0));
+                } else if (!before.containsKey(host.id) && nodelist.containsKey(host.id)) {
+                    host.start();
+                }
+            }
+            awaitVotes(sum(nodelist) + (setsVotes ? 1 : 0));
+            if (setsVotes) {
+                new VoteClient(requester).setExpected(sum(nodelist));
+                awaitVotes(sum(nodelist));
+            }
+        }
+
+        private Map<Integer, Integer> reweigh(final Map<Integer, Integer> before) {
+            final Map<Integer, Integer> changed = new HashMap<>(before);
+            changed.replaceAll((_, votes) -> random.nextBoolean() ? votes : 1 + random.nextInt(VOTES_MAX));
+            return changed;
+        }
+
+        /** Adds or removes some nodes. Those that are removed have no quorum of their own. */
+        private Map<Integer, Integer> resize(final Map<Integer, Integer> before) {
+            final Map<Integer, Integer> changed = new HashMap<>(before);
+            int removed = 0;
+            for (int i = random.nextInt(3); i >= 0; i--) {
+                final int id = 1 + random.nextInt(cluster.plan().nodes());
+                if (!before.containsKey(id)) {
+                    changed.put(id, 1);
+                } else if (changed.containsKey(id)
+                        && changed.size() > NODES_MIN
+                        && 2 * (removed + before.get(id)) < sum(before)) {
+                    removed += changed.remove(id);
+                }
+            }
+            return changed;
+        }
+
+        private List<SimHost> hosts(final List<Integer> ids) {
+            return ids.stream().map(cluster::host).toList();
+        }
+
+        private void awaitVotes(final int expected) {
+            final List<SimHost> hosts = hosts(List.copyOf(nodelist.keySet()));
+            cluster.await("a ring of the nodelist " + nodelist, () -> SimCluster.isOneRing(hosts));
+            cluster.run(TOKEN_MS);
+            hosts.forEach(host -> checkVotes(host, expected, nodelist));
+        }
+
+        private static void checkVotes(final SimHost host, final int expected, final Map<Integer, Integer> votes) {
+            final VoteClient.Tally tally = new VoteClient(host).tally();
+            if (!tally.equals(new VoteClient.Tally(expected, expected, sum(votes), expected / 2 + 1))) {
+                throw new AssertionError("node " + host.id + " counts " + tally + " for the nodelist " + votes);
+            }
+        }
+
+        @Override
+        public void quorum(
+                final long nowNs,
+                final int node,
+                final long ringSeq,
+                final List<Integer> members,
+                final boolean isQuorate) {
+            if (kept.contains(node) && (!members.containsAll(kept) || keepsQuorum && !isQuorate)) {
+                throw new AssertionError("node " + node + " reports the members " + members
+                        + (isQuorate ? "" : " without quorum") + " for the nodelist " + nodelist);
+            }
+            quorate.remove(node);
+            if (isQuorate) {
+                if (quorate.values().stream().anyMatch(other -> Collections.disjoint(other, members))) {
+                    throw new AssertionError("split brain: " + members + " and " + quorate);
+                }
+                quorate.put(node, members);
+            }
+        }
+    }
+}
