@@ -497,6 +497,7 @@ final class FencingDeadlineTest {
             cluster.run(deadlineMs(cluster));
             cluster.node(3).ring.updateQuorumRule(new Majority(1, 0));
             assertFalse(defersMerge(cluster, new int[] {1, 2, 3}, 1, 2));
+            assertEquals(-1, cluster.node(1).firstHeldEvent);
         }
     }
 
