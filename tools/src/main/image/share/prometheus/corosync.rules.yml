@@ -64,6 +64,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} lost the token {{ $value | humanize }} times in 15 minutes"
           description: Nodes pause for longer than the token timeout, or packet loss is high. With Gatun, `gatun why` shows details.
+      - alert: CorosyncConfigurationDrift
+        expr: corosync_config_drift > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports {{ $labels.problem }}"
+          description: "{{ $labels.description }}"
       - alert: CorosyncMessagesLost
         expr: rate(corosync_srp_mcast_retx_total[5m]) > 0.05 * rate(corosync_srp_mcast_tx_total[5m]) + 1
         for: 5m

@@ -100,6 +100,36 @@ class StatusTest {
     }
 
     @Test
+    void shouldWarnOfTheConfigurationOfOtherMembers() {
+        try (Cluster cluster = new Cluster(new EngineMix("GGC"), ClusterSettings.QUICK, 111).start();
+                MetricsServerFixture exporter = new MetricsServerFixture(cluster.engine(1))) {
+            final EngineUnderTest two = cluster.engine(2);
+            two.editConfiguration(text -> text.replace("token: 1000", "token: 1700"));
+            awaitReport(cluster.engine(1), "WARNING: corosync.conf differs .* on node2 \\(2\\): totem.token\\. .*");
+
+            cluster.engine(3).editConfiguration(text -> text.replace("token: 1000", "token: 1000\nconfig_version: 7"));
+            cluster.engine(3).run("corosync-cfgtool", "-R").orThrow();
+            awaitReport(
+                    cluster.engine(1),
+                    "WARNING: [^\n]* / node3 \\(3\\) in totem.config_version \\(0 / 7\\).*"
+                            + "node1 \\(1\\) / node2 \\(2\\) in totem.token \\(1000 / 1700\\).*");
+
+            two.editConfiguration(text -> text.replace("token: 1700", "token: soon"));
+            cluster.engine(3).run("corosync-cfgtool", "-R").orThrow();
+            awaitReport(cluster.engine(1), "WARNING: the last reload was refused on node2 \\(2\\): [^\n]*conf:\\d+.*");
+            assertTrue(exporter.text("/metrics").matches("(?s).*\ncorosync_config_drift\\{[^\n]*reload-refused.*"));
+            assertTrue(exporter.text("/health").contains("\"id\":\"reload-refused\""));
+
+            two.editConfiguration(text -> text.replace("token: soon", "token: 1000"));
+            for (final EngineUnderTest engine : cluster.engines().subList(0, 2)) {
+                engine.editConfiguration(text -> text.replace("token: 1000", "token: 1000\nconfig_version: 7"));
+            }
+            cluster.engine(3).run("corosync-cfgtool", "-R").orThrow();
+            await(List.of(cluster.engine(1)), 0, "OK: 3 of 3 nodes");
+        }
+    }
+
+    @Test
     void shouldShowADeadLinkBetweenTwoOtherNodesAndTheGroups() {
         try (Cluster cluster = new Cluster(
                                 new EngineMix("GLC"),

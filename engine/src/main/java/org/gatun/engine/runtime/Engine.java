@@ -110,7 +110,8 @@ public final class Engine implements EngineControl {
                 ringCounters,
                 environment.observeEvents(ringLog),
                 options);
-        live = new LiveConfiguration(configuration, process, ring, transport, configurationReader);
+        final CmapService cmap = new CmapService(statistics);
+        live = new LiveConfiguration(configuration, process, ring, transport, configurationReader, cmap::setSummary);
 
         services = new ServiceManager(
                 groups,
@@ -131,7 +132,7 @@ public final class Engine implements EngineControl {
         statistics.add("stats.engine.crypto_change_pending", live::cryptoChangePending);
         final KnetLinkStatusSource links = transport.knetLinks();
         final Agent transportStatistics = links == null ? nowNs -> 0 : new KnetStatistics(statistics, links);
-        services.load(new CmapService(statistics));
+        services.load(cmap);
         services.load(new CfgService());
         services.load(cpg);
         services.load(new PloadService());

@@ -2,6 +2,7 @@ package org.gatun.engine.runtime;
 
 import java.net.InetAddress;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -10,6 +11,7 @@ import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.MisspelledKey;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.SharedKey;
@@ -19,6 +21,7 @@ import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.RateLimiter;
+import org.gatun.engine.runtime.loop.PeriodicAgent;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.transport.KeyRotation;
@@ -53,6 +56,8 @@ final class LiveConfiguration {
     private final SingleRing ring;
     private final RingTransport transport;
     private final BlockingTaskExecutor reader;
+    private final ConfigFileMonitor fileMonitor;
+    private final Consumer<ConfigSummary> summaries;
     /** The callbacks of pending reloads, starting with the one in progress. */
     private final ArrayDeque<Consumer<EngineControl.Reload>> waiting = new ArrayDeque<>();
 
@@ -63,6 +68,8 @@ final class LiveConfiguration {
     private CryptoId previousCrypto = loadedCrypto;
 
     private boolean changing;
+    /** Why the last reload was refused, or an empty string. */
+    private String refusal = "";
     /** The configuration requested by the latest logging key change, until the background thread validates it. */
     private final AtomicReference<EffectiveConfig> pendingLogging = new AtomicReference<>();
 
@@ -73,25 +80,39 @@ final class LiveConfiguration {
      * Creates the live configuration and starts tracking key changes.
      *
      * @param reader reads files and resolves names
+     * @param summaries receives the summary of the configuration, now and whenever it may have changed
      */
     LiveConfiguration(
             final EngineConfiguration configuration,
             final EngineHost process,
             final SingleRing ring,
             final RingTransport transport,
-            final BlockingTaskExecutor reader) {
+            final BlockingTaskExecutor reader,
+            final Consumer<ConfigSummary> summaries) {
         this.configuration = configuration;
         this.process = process;
         this.keys = configuration.keys();
         this.ring = ring;
         this.transport = transport;
         this.reader = reader;
+        this.summaries = summaries;
+        this.fileMonitor = new ConfigFileMonitor(configuration.loaded(), reader, this::publishSummary);
         this.effective = new EffectiveConfig(keys.copy(), configuration.totem());
         if (totem().knet() != null) {
             updateKeyFingerprint();
         }
         keys.track("totem.", ConfigMap.TRACK_ALL, (key, event, now, before) -> totemKeyChanged());
         keys.track("logging.", ConfigMap.TRACK_ALL, (key, event, now, before) -> loggingKeyChanged());
+        for (final String prefix : List.of("runtime.config.totem.", "quorum.", "nodelist.")) {
+            keys.track(prefix, ConfigMap.TRACK_ALL, (key, event, now, before) -> publishSummary());
+        }
+        publishSummary();
+    }
+
+    private void publishSummary() {
+        if (!changing) {
+            summaries.accept(ConfigSummary.of(keys, totem().nodes(), refusal, fileMonitor.drift()));
+        }
     }
 
     /** Returns the effective nodes, links and timers. */
@@ -101,11 +122,18 @@ final class LiveConfiguration {
 
     /** Creates the agents that keep the configuration current. Call once. */
     List<Agent> agents() {
-        return process.followsPeers()
-                ? List.of(new PeerAddressMonitor(
-                                this::totem, transport.knetLinks(), process.resolver(), reader, this::moveLink)
-                        .agent())
-                : List.of();
+        final List<Agent> agents = new ArrayList<>();
+        configuration
+                .source()
+                .path()
+                .ifPresent(path ->
+                        agents.add(new PeriodicAgent(ConfigFileMonitor.INTERVAL_NS, () -> fileMonitor.poll(path))));
+        if (process.followsPeers()) {
+            agents.add(new PeerAddressMonitor(
+                            this::totem, transport.knetLinks(), process.resolver(), reader, this::moveLink)
+                    .agent());
+        }
+        return agents;
     }
 
     private boolean moveLink(final KnetLink link, final InetAddress address) {
@@ -164,6 +192,7 @@ final class LiveConfiguration {
         reader.execute(() -> {
             try {
                 final ConfigFile file = configuration.source().read();
+                final ConfigMap loaded = file.keys().copy();
                 MisspelledKey.logAll(file);
                 final ConfigReload fresh =
                         ConfigReload.prepare(file, before, process.resolver(), process.followsPeers());
@@ -175,7 +204,7 @@ final class LiveConfiguration {
                         ? 0
                         : fresh.effective().totem().knet().crypto().id();
                 final boolean canLog = canLog(fresh);
-                return () -> commitReload(fresh, cryptoId, canLog);
+                return () -> commitReload(fresh, loaded, cryptoId, canLog);
             } catch (final ConfigurationException e) {
                 return () -> rejectReload(e.getMessage());
             } catch (final RuntimeException | Error e) {
@@ -197,7 +226,8 @@ final class LiveConfiguration {
         }
     }
 
-    private void commitReload(final ConfigReload fresh, final long cryptoId, final boolean canLog) {
+    private void commitReload(
+            final ConfigReload fresh, final ConfigMap loaded, final long cryptoId, final boolean canLog) {
         previousCrypto = activeCrypto();
         final KeyRotation keyRotation = transport.keyRotation();
         final KeyRotation.LoadResult crypto = keyRotation == null
@@ -215,6 +245,8 @@ final class LiveConfiguration {
         fresh.warnings().forEach(LOG::warn);
         keys.put(IN_PROGRESS, YES);
         fresh.commit(keys);
+        fileMonitor.onReload(loaded, fresh.ignoredKeys());
+        refusal = "";
         apply(canLog ? fresh.effective() : fresh.effective().with(effective.logging()));
         endChange(CsError.OK, crypto == KeyRotation.LoadResult.LOADED ? cryptoId : 0);
     }
@@ -223,6 +255,7 @@ final class LiveConfiguration {
         beginChange();
         LOG.error("Unable to reload config file: {}", reason);
         keys.put(ERROR_MESSAGE, ConfigValue.ofString(reason));
+        refusal = reason;
         endChange(CsError.INVALID_PARAM, 0);
     }
 
@@ -237,6 +270,7 @@ final class LiveConfiguration {
         keys.put(TOTEM_IN_PROGRESS, NO);
         keys.put(IN_PROGRESS, NO);
         changing = false;
+        publishSummary();
         final Consumer<EngineControl.Reload> whenDone = waiting.remove();
         if (waiting.isEmpty()) {
             ring.resumeToken();

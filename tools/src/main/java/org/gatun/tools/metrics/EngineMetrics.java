@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.api.RingId;
+import org.gatun.tools.observe.ConfigDrift;
 import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.Protection;
@@ -34,6 +35,12 @@ final class EngineMetrics {
             "",
             "1 if all reachable peers use session keys; 0 if the ring has no forward secrecy or replay protection,"
                     + " as with a C member; absent if no peer is reachable");
+    private static final MetricFamily CONFIG_DRIFT = MetricFamily.gauge(
+            "corosync_config_drift",
+            "",
+            "1 for each refused reload, file that is not loaded, and difference between members; absent if there is none",
+            "problem",
+            "description");
     private static final MetricFamily QUORATE =
             MetricFamily.gauge("ha_cluster_corosync_quorate", "", "1 if this node's partition has quorum");
     private static final MetricFamily VOTES = MetricFamily.gauge(
@@ -56,7 +63,17 @@ final class EngineMetrics {
 
     /** The metrics that do not correspond to a single statistics key. */
     static final List<MetricFamily> DERIVED = List.of(
-            UP, MEMBER, TOKEN_TIMEOUT, PROTECTION, FORWARD_SECRECY, QUORATE, VOTES, MEMBER_VOTES, RINGS, RING_ERRORS);
+            UP,
+            MEMBER,
+            TOKEN_TIMEOUT,
+            PROTECTION,
+            FORWARD_SECRECY,
+            CONFIG_DRIFT,
+            QUORATE,
+            VOTES,
+            MEMBER_VOTES,
+            RINGS,
+            RING_ERRORS);
 
     /** The values of a minimum before its first sample: the maximum of the unsigned 32-bit or 64-bit type. */
     private static final List<Double> NO_MINIMUM = List.of(0x1p32 - 1, 0x1p64);
@@ -80,6 +97,7 @@ final class EngineMetrics {
         addQuorum(families, state);
         addLinks(families, state);
         addProtection(families, state);
+        ConfigDrift.of(state).forEach(problem -> families.put(CONFIG_DRIFT, 1, problem.id(), problem.text()));
         state.statistics().forEach((key, value) -> addStatistic(families, state, key, value));
         clients.endScrape();
         return families.snapshots();

@@ -120,6 +120,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
         assessment.checkRotation();
         assessment.checkRejections();
         assessment.checkQuorumSettings();
+        assessment.problems().addAll(ConfigDrift.of(state));
         if (state.isCryptoChangePending()) {
             assessment.add(Severity.WARNING, "key-rotation-pending", KEY_ROTATION_PENDING);
         }

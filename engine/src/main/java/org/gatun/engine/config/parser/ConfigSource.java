@@ -2,6 +2,7 @@ package org.gatun.engine.config.parser;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Supplies an engine's configuration at startup and on each reload. May be called from any thread and may block on disk
@@ -12,9 +13,24 @@ public interface ConfigSource {
     /** Reads the whole configuration. Throws the same exceptions as {@link ConfigFile#read}. */
     ConfigFile read() throws ConfigurationException;
 
+    /** Returns the file that is read, if there is one. */
+    default Optional<Path> path() {
+        return Optional.empty();
+    }
+
     /** Returns a source that reads a file and the adjacent {@code uidgid.d} directory. */
     static ConfigSource of(final Path file) {
-        return () -> ConfigFile.read(file);
+        return new ConfigSource() {
+            @Override
+            public ConfigFile read() throws ConfigurationException {
+                return ConfigFile.read(file);
+            }
+
+            @Override
+            public Optional<Path> path() {
+                return Optional.of(file);
+            }
+        };
     }
 
     /** Returns a source that parses the given text. The name appears in error messages. */

@@ -11,6 +11,7 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.KeyChangeListener;
+import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
@@ -45,6 +46,8 @@ public final class CmapService extends Service {
     private final Queue<Runnable> abandonedTracks = new ArrayDeque<>();
 
     private ServiceContext context;
+    private ConfigVersionExchange versions;
+    private String summary = "";
     private TrackEventDispatcher events;
     private ServiceTimers.Timer closeTimer;
     private ServiceTimers.Timer poll;
@@ -53,6 +56,15 @@ public final class CmapService extends Service {
     public CmapService(final StatisticsMap statistics) {
         super(ID, "cmap", "corosync configuration map access", "cmap");
         this.statistics = statistics;
+    }
+
+    /** Sets the summary of this node's configuration, and reports a change to the other members. */
+    public void setSummary(final ConfigSummary latest) {
+        final String before = summary;
+        summary = latest.toText();
+        if (versions != null && !summary.equals(before)) {
+            versions.announce();
+        }
     }
 
     @Override
@@ -71,7 +83,8 @@ public final class CmapService extends Service {
                 unthrottled(CmapMessages.TRACK_ADD_LENGTH, this::trackAdd),
                 unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, this::trackDelete),
                 unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, this::setCurrentMap));
-        context.onSynchronisation(new ConfigVersionExchange(context));
+        versions = new ConfigVersionExchange(context, statistics, () -> summary);
+        context.onSynchronisation(versions);
         poll = context.timers().create(() -> {
             statistics.poll();
             poll.start(POLL_NS);
@@ -82,6 +95,13 @@ public final class CmapService extends Service {
     @Override
     public void stop() {
         poll.cancel();
+    }
+
+    @Override
+    public void membershipChanged(final int[] left, final int[] joined) {
+        for (final int nodeId : left) {
+            statistics.removeUntracked(ConfigSummary.key(nodeId));
+        }
     }
 
     @Override

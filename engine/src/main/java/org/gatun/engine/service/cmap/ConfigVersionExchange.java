@@ -1,8 +1,10 @@
 package org.gatun.engine.service.cmap;
 
+import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.engine.service.MessageReader;
@@ -10,17 +12,18 @@ import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.SyncService;
+import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges {@code totem.config_version} between nodes. A node that starts with an older configuration than the
- * cluster's shuts down.
+ * cluster's shuts down. Gatun adds a second item, which C corosync ignores: the node's {@link ConfigSummary}.
  * <pre>
  *  offset  size    field   type     meaning
  *       0    16    header           id 0
- *      16     1    reason  u8       0 synchronisation, 1 the version has changed
+ *      16     1    reason  u8       0 synchronisation, 1 an item has changed
  *      24     1    items   u8
  *      32     1    -                reserved
  *      40     1    -                reserved
@@ -35,6 +38,7 @@ import org.slf4j.LoggerFactory;
 final class ConfigVersionExchange implements SyncService {
     private static final int FUNCTION = 0;
     private static final String KEY = "totem.config_version";
+    private static final String SUMMARY = "gatun.configuration";
     private static final Logger LOGGER = LoggerFactory.getLogger("CMAP");
 
     private static final int REASON = 16;
@@ -48,6 +52,8 @@ final class ConfigVersionExchange implements SyncService {
     private static final long RETRY_NS = 5_000_000L;
 
     private final ServiceContext context;
+    private final StatisticsMap statistics;
+    private final Supplier<String> summary;
     private final MessageWriter writer = new MessageWriter();
     private final ServiceTimers.Timer retry;
     private boolean alone;
@@ -55,8 +61,11 @@ final class ConfigVersionExchange implements SyncService {
     private long localVersion;
     private long highestVersion;
 
-    ConfigVersionExchange(final ServiceContext context) {
+    ConfigVersionExchange(
+            final ServiceContext context, final StatisticsMap statistics, final Supplier<String> summary) {
         this.context = context;
+        this.statistics = statistics;
+        this.summary = summary;
         this.retry = context.timers().create(this::announce);
         context.onMessage(FUNCTION, ITEMS, this::onMessage);
         context.config().track(KEY, ConfigMap.TRACK_CHANGES, (key, event, newValue, oldValue) -> announce());
@@ -106,6 +115,11 @@ final class ConfigVersionExchange implements SyncService {
                 final boolean number =
                         message.getU8(item + ITEM_TYPE) == ConfigValueType.U64.code() && valueLength == 8;
                 onVersion(nodeId, number ? message.getLong(item + ITEM_VALUE) : 0);
+            } else if (SUMMARY.equals(message.getName(item)) && valueLength <= ConfigMap.VALUE_LENGTH_MAX) {
+                final byte[] text = new byte[(int) valueLength];
+                message.getBytes(item + ITEM_VALUE, text, text.length);
+                final ConfigValue value = ConfigValue.text(text);
+                statistics.addUntracked(ConfigSummary.key(nodeId), () -> value);
             }
             item += ITEM_VALUE + valueLength + 7 & ~7L;
         }
@@ -118,7 +132,8 @@ final class ConfigVersionExchange implements SyncService {
         context.config().put(MemberCmapKeys.key(nodeId, "config_version"), ConfigValue.ofU64(version));
     }
 
-    private void announce() {
+    /** Sends this node's items outside a synchronisation. */
+    void announce() {
         if (!send(REASON_NEW_VERSION)) {
             retry.start(RETRY_NS);
         }
@@ -127,12 +142,17 @@ final class ConfigVersionExchange implements SyncService {
     private boolean send(final int reason) {
         final ConfigValue value = context.config().get(KEY);
         final boolean isNumber = value != null && value.type() == ConfigValueType.U64;
-        writer.begin(ITEMS + ITEM_VALUE + (isNumber ? Long.BYTES : 0));
-        writer.putU8(REASON, reason).putU8(COUNT, 1).putName(ITEMS, KEY);
+        final int second = ITEMS + ITEM_VALUE + (isNumber ? Long.BYTES : 0);
+        final ConfigValue text = ConfigValue.ofString(summary.get());
+        writer.begin(second + ITEM_VALUE + text.length() + 7 & ~7);
+        writer.putU8(REASON, reason).putU8(COUNT, 2).putName(ITEMS, KEY);
         if (isNumber) {
             writer.putU8(ITEMS + ITEM_TYPE, ConfigValueType.U64.code()).putLong(ITEMS + ITEM_LENGTH, Long.BYTES);
             value.copyTo(writer.segment(), ITEMS + ITEM_VALUE);
         }
+        writer.putName(second, SUMMARY).putU8(second + ITEM_TYPE, text.type().code());
+        writer.putLong(second + ITEM_LENGTH, text.length());
+        text.copyTo(writer.segment(), second + ITEM_VALUE);
         return context.multicast(FUNCTION, writer);
     }
 }

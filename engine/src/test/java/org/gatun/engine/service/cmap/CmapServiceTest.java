@@ -324,7 +324,7 @@ final class CmapServiceTest {
         statistics.add("stats.srp.mcast_tx", () -> ConfigValue.ofU64(statistic[0]));
         statistics.onClear("totem", () -> cleared.add("totem"));
         handleCall(CmapMessages.SET_CURRENT_MAP, CmapMessages.MAP_STATS);
-        assertEquals(List.of("stats.srp.mcast_tx 8/8"), iterate("stats."));
+        assertEquals(List.of("stats.srp.mcast_tx 8/8"), iterate("stats.srp."));
         assertEquals(5, Marshal.getLong(get("stats.srp.mcast_tx", 8), CmapMessages.GET_RESPONSE_VALUE));
         assertEquals(CsError.NOT_EXIST, error(get("stats.none", 8)));
         assertEquals(CsError.ACCESS, set("stats.srp.mcast_tx", ConfigValue.ofU64(1)));
@@ -411,11 +411,13 @@ final class CmapServiceTest {
         node.config().put("totem.config_version", ConfigValue.ofU64(9));
         node.config().delete("totem.config_version");
         ring.run();
-        assertEquals(336, sent.get(0).length);
-        assertEquals(328, sent.get(1).length);
+        // C corosync's messages have 336 and 328 bytes, and one item. The empty summary follows as a second.
+        assertEquals(336 + 288, sent.get(0).length);
+        assertEquals(328 + 288, sent.get(1).length);
+        assertEquals("gatun.configuration", Marshal.getName(MemorySegment.ofArray(sent.get(1)), 328));
         assertEquals(
-                "0000000000000000" + "4801000000000000" + "0100000000000000"
-                        + "0100000000000000" + "0000000000000000"
+                "0000000000000000" + "6802000000000000" + "0100000000000000"
+                        + "0200000000000000" + "0000000000000000"
                         + "0000000000000000" + "1400000000000000",
                 HexFormat.of().formatHex(Arrays.copyOf(sent.get(1), 56)));
         assertArrayEquals(
