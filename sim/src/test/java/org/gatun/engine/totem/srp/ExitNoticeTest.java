@@ -100,9 +100,10 @@ final class ExitNoticeTest {
     /** What nodes 2 and 3 do after their restart, before they reach node 1. */
     private enum Interlude {
         NONE,
+        /** Each is quorate alone, as after an administrator has lowered the expected votes. */
         QUORUM,
-        /** They install a ring, whose quorum either may have reported. */
-        UNFINISHED_SYNCHRONISATION,
+        /** They share a ring, whose quorum only one may have reported, as with {@code auto_tie_breaker}. */
+        COMMON_RING,
         QUORUM_AND_RESTART,
         LOST_RING_ID_FILES
     }
@@ -113,20 +114,19 @@ final class ExitNoticeTest {
         try (ScriptedRing cluster = quorateRing(3, new Majority(3, 0))) {
             final List<ScriptedNode> others = List.of(cluster.node(2), cluster.node(3));
             sendAfterCrashes(cluster, 2, 3);
-            cluster.loss = hop -> hop.from() == 1 || hop.to().id == 1;
+            cluster.loss = hop -> interlude != Interlude.COMMON_RING || hop.from() == 1 || hop.to().id == 1;
             for (final ScriptedNode node : others) {
                 notify(cluster, node.exitNotice, 1);
                 if (interlude == Interlude.LOST_RING_ID_FILES) {
                     node.storedIncarnation = 0;
                 }
-                node.holdsSynchronisation = interlude == Interlude.UNFINISHED_SYNCHRONISATION;
                 node.start();
             }
+            final int[] members = interlude == Interlude.COMMON_RING ? new int[] {2, 3} : new int[] {2};
             cluster.runUntil(
-                    "a ring of two", timeoutMs(cluster), all -> all.node(2).operational(2, 3));
+                    "their ring", timeoutMs(cluster), all -> all.node(2).operational(members));
             cluster.run(10);
             for (final ScriptedNode node : others) {
-                node.holdsSynchronisation = false;
                 if (interlude == Interlude.QUORUM || interlude == Interlude.QUORUM_AND_RESTART) {
                     node.ring.updateQuorumRule(new Majority(3, 0));
                 }

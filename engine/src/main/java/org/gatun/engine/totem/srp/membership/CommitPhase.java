@@ -126,8 +126,8 @@ public final class CommitPhase {
         token.capabilities &= ring.ownCapabilities;
         System.arraycopy(commitment, 0, token.commitments, mine * commitment.length, commitment.length);
         token.quorateSeq[mine] = quorateSeq;
-        // Other members may have reported the quorum of a ring that this node has not reported.
-        if (quorateSeq != 0 || ring.members().size() > 1 && reportedSeq != oldRing.seq()) {
+        // Another member may have been quorate in a common ring, whatever this node has reported.
+        if (quorateSeq != 0 || ring.members().size() > 1) {
             predecessor = 0;
         }
         token.predecessor[mine] = predecessor;

@@ -63,7 +63,7 @@ public final class Recovery {
     private final NodeSet witnesses = new NodeSet();
     /** The incarnations whose exit notices have arrived. Only the members of a node's last ring get its notice. */
     private final Set<Long> exited = new HashSet<>();
-    /** The members of the new ring that directly follow one of those incarnations, and have been in no quorum yet. */
+    /** The members of the new ring that directly follow one of those incarnations, and have only been alone. */
     private final NodeSet restarted = new NodeSet();
     /** The ring of the last recovery, if this node aborted it but kept its messages together with a quorum. */
     private RingId keptRing;

@@ -49,7 +49,7 @@ public final class CommitToken {
     public final byte[] commitments = new byte[ExitNotice.COMMITMENT_LENGTH * NodeSet.MAX];
     /** For each member, the sequence number of the last ring that it has reported as quorate, or 0. */
     public final long[] quorateSeq = new long[NodeSet.MAX];
-    /** For each member that has been in no quorum since it started, the id of its previous incarnation; otherwise 0. */
+    /** For each member that has been alone and not quorate since it started, the id of its previous incarnation; otherwise 0. */
     public final long[] predecessor = new long[NodeSet.MAX];
     /** Whether all members so far form this ring by link-state rules. The others send no probes. */
     public boolean usesLinkState;
