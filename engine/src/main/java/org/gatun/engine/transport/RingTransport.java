@@ -12,6 +12,8 @@ import org.gatun.engine.totem.TransportListener;
 public interface RingTransport extends TotemTransport, TransportControl, AutoCloseable {
     /** Number of messages in a full batch. If {@link #receive} returns this many, more may be pending. */
     int BATCH = 32;
+    /** The {@link #addressChangeObstacle} of libknet, udp and udpu. It applies to C corosync too. */
+    String FIXED_ADDRESSES = "this node does not use Gatun's own knet implementation";
 
     /**
      * Sets the epoll instance with which the transport registers its file descriptors for EPOLLIN. Must precede the first
@@ -93,6 +95,16 @@ public interface RingTransport extends TotemTransport, TransportControl, AutoClo
 
     /** Returns the value of {@link RejectedSources#KEY}, which is empty if nothing is recorded. Thread-safe. */
     default String rejectedSources(final long nowNs) {
+        return "";
+    }
+
+    /** Returns why a reload may not change the address of a node now, or an empty string if it may. */
+    default String addressChangeObstacle() {
+        return FIXED_ADDRESSES;
+    }
+
+    /** Returns the keys of changed addresses with the peers that have not confirmed them, separated by commas. */
+    default String pendingAddressChanges() {
         return "";
     }
 

@@ -146,6 +146,11 @@ final class FrameReceiver {
         final KnetPeer peer = decodedLength > KnetFrame.LINK && frame[0] == KnetFrame.VERSION
                 ? table.peer(KnetFrame.node(frame))
                 : null;
+        if (peer != null && key == null && KnetFrame.isPathFrame(frame, decodedLength)) {
+            // Its source is not a rejected one: the peer may just have been the first to get a new file.
+            monitor.onPathFrame(peer, frame, source, nowNs);
+            return;
+        }
         final PeerLink link = peer == null
                 ? null
                 : KnetFrame.type(frame) == KnetFrame.DATA
@@ -320,7 +325,7 @@ final class FrameReceiver {
     /** Returns the peer's link with the given source address, or {@code null} if there is none. */
     private static PeerLink linkFrom(final KnetPeer peer, final UdpEndpoint source) {
         for (final PeerLink link : peer.links) {
-            if (link != null && link.endpoint.hasSameIp(source)) {
+            if (link != null && link.migration.accepts(source)) {
                 return link;
             }
         }
@@ -328,8 +333,8 @@ final class FrameReceiver {
     }
 
     private PeerLink linkOf(final KnetPeer peer, final int number, final UdpEndpoint source) {
-        final PeerLink link = number >= 0 && number < KnetFrame.LINKS ? peer.links[number] : null;
-        return link == null || blocksUnlisted && !link.endpoint.hasSameIp(source) ? null : link;
+        final PeerLink link = peer.link(number);
+        return link == null || blocksUnlisted && !link.migration.accepts(source) ? null : link;
     }
 
     /**

@@ -2,7 +2,9 @@ package org.gatun.engine.transport.knet;
 
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.SessionSettings;
@@ -54,6 +56,8 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     /** The retry period under back pressure: no event signals that an interface queue has drained. */
     private static final long RESUME_NS = 1_000_000L;
+    /** Keeps {@link #pendingAddressChanges} within the size limit of a cmap value. */
+    private static final int PENDING_CHANGES_MAX = 128;
 
     private final int nodeId;
     private final DatagramNetwork network;
@@ -132,7 +136,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
         apply(initialSettings);
     }
 
-    /** Applies a reloaded configuration, whose nodes and links may differ. */
+    /** Applies a reloaded configuration, whose nodes, links and addresses may differ. */
     public void reconfigure(final TotemSettings settings) {
         sender.flush();
         sender.discardPendingSends();
@@ -282,6 +286,24 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
     /** Returns the recent reasons for dropping the datagrams of peers; see {@link RejectedSources#format}. */
     public String rejectedSources(final long now) {
         return receiver.rejectedSources.format(now);
+    }
+
+    /** See {@code RingTransport.addressChangeObstacle}. */
+    public String addressChangeObstacle() {
+        return Arrays.stream(table.peers())
+                .filter(KnetPeer::isReachableWithLibknet)
+                .map(peer -> "node " + peer.nodeId + " runs C corosync or libknet")
+                .findFirst()
+                .orElse("");
+    }
+
+    /** See {@code RingTransport.pendingAddressChanges}. */
+    public String pendingAddressChanges() {
+        return table.links().stream()
+                .filter(link -> link.migration.isPending())
+                .map(link -> link.migration.pendingKeys() + " with node " + link.peer.nodeId)
+                .limit(PENDING_CHANGES_MAX)
+                .collect(Collectors.joining(", "));
     }
 
     /** Returns the number of data frames that the local host failed to send. */

@@ -6,6 +6,8 @@ import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import org.gatun.engine.config.model.LinkSettings;
@@ -35,6 +37,8 @@ public final class FakeNetwork implements DatagramNetwork {
     public record Datagram(int link, UdpEndpoint from, UdpEndpoint to, byte[] bytes) {}
 
     public final Queue<Datagram> sent = new ArrayDeque<>();
+    /** The addresses of the open ports. */
+    final List<InetAddress> bound = new ArrayList<>();
     /** The longest datagram that the host accepts, in bytes. */
     int datagramMax = PathMtuDiscovery.DATAGRAM_MAX;
 
@@ -53,6 +57,7 @@ public final class FakeNetwork implements DatagramNetwork {
 
     @Override
     public DatagramPort open(final LinkSettings link) {
+        bound.add(link.bindAddress());
         return new Port(link);
     }
 
@@ -134,7 +139,7 @@ public final class FakeNetwork implements DatagramNetwork {
 
         @Override
         public void close() {
-            // No resources.
+            bound.remove(link.bindAddress());
         }
     }
 }

@@ -30,7 +30,9 @@ import org.gatun.engine.totem.ProtocolExtension;
  *      25     1  timed      1 = periodic ping, 0 = sequence number announcement
  *                           Gatun: 2 = quality ping, 3 = ping after a black hole probe, 5 = session challenge;
  *                           libknet reads all three as 1.
- *                           Gatun answers 2 with 4, and with its count of quality pings in the sequence field
+ *                           Gatun answers 2 with 4, and with its count of quality pings in the sequence field.
+ *                           6 = path challenge, which is padded; 7 and 8 answer it. Their time field holds a hash of
+ *                           the source and destination addresses, and the challenge's nonce
  *  MTU probe, and its 9-byte reply:
  *       6     1  link
  *       7     2  size       probe size, echoed unchanged
@@ -77,6 +79,16 @@ public final class KnetFrame {
     /** The {@link #TIMED} value of a ping that only queries whether the peer supports session keys, and of its reply. */
     public static final byte CHALLENGE = 5;
 
+    /** The {@link #TIMED} value of a {@code PathMigration}'s ping, and of libknet's pong to it. */
+    public static final byte PATH_CHALLENGE = 6;
+    /** The {@link #TIMED} value of the answer from a node that receives on the path, but sends on another. */
+    public static final byte PATH_OPEN = 7;
+    /** The {@link #TIMED} value of the answer from a node that also sends on the path. */
+    public static final byte PATH_IN_USE = 8;
+
+    public static final int PATH = TIME;
+    public static final int NONCE = INSTANCE;
+
     public static final int PROBE_SIZE = 7;
     public static final int PROBE_LENGTH = 9;
 
@@ -122,6 +134,14 @@ public final class KnetFrame {
     /** Returns whether a ping or pong is part of the heartbeat, which alone decides whether a link is up. */
     public static boolean isHeartbeat(final byte[] frame) {
         return frame[TIMED] < QUALITY_PING || frame[TIMED] > CHALLENGE;
+    }
+
+    /** Returns whether a frame of this length is a path challenge or an answer to one. */
+    public static boolean isPathFrame(final byte[] frame, final int length) {
+        return (type(frame) == PING || type(frame) == PONG)
+                && length >= PING_LENGTH
+                && frame[TIMED] >= PATH_CHALLENGE
+                && frame[TIMED] <= PATH_IN_USE;
     }
 
     public static boolean offersSessionKeys(final byte[] ping) {

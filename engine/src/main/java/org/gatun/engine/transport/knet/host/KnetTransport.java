@@ -13,7 +13,6 @@ import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.knet.KnetDependencies;
 import org.gatun.engine.transport.knet.KnetProtocol;
-import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.nozzle.NozzleDeviceManager;
 import org.gatun.engine.worker.WorkerThread;
 import org.gatun.natives.crypto.CryptoProvider;
@@ -101,7 +100,7 @@ public final class KnetTransport extends KnetProtocol implements RingTransport {
             device.onReadable();
             return 1;
         }
-        return network.receive((int) data & KnetFrame.LINKS - 1, this, nowNs);
+        return network.receive((int) data, this, nowNs);
     }
 
     @Override

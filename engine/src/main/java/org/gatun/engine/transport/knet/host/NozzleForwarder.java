@@ -18,8 +18,8 @@ import org.gatun.natives.linux.FileSyscalls;
  * lock: if it is held, the frame is dropped, as on a real network.
  */
 final class NozzleForwarder implements NozzleCarrier, KnetProtocol.ChannelListener {
-    /** Marks the device's epoll events. It shares the low bits of the event data with the link numbers. */
-    static final int EVENT = KnetFrame.LINKS;
+    /** Marks the device's epoll events. It shares the low bits of the event data with the port indexes. */
+    static final int EVENT = 1 << 30;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final MemorySegment frame;

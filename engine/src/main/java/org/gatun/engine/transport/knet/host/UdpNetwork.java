@@ -1,6 +1,7 @@
 package org.gatun.engine.transport.knet.host;
 
 import java.lang.foreign.Arena;
+import java.util.Arrays;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
@@ -19,8 +20,8 @@ final class UdpNetwork implements DatagramNetwork {
 
     private final Arena arena;
     private final ReceiveBatch receiving;
-    /** The UDP ports, indexed by link number; {@code null} for a link that was never opened. */
-    private final UdpPort[] ports = new UdpPort[KnetFrame.LINKS];
+    /** The UDP ports, including closed ones, which are reused. */
+    private UdpPort[] ports = {};
     /** The index of the last interface that had the address of each link, or 0. */
     private final int[] interfaces = new int[KnetFrame.LINKS];
 
@@ -42,7 +43,7 @@ final class UdpNetwork implements DatagramNetwork {
     }
 
     /**
-     * Sets the epoll instance to which sockets are added when they are bound, with the link number in the low bits of
+     * Sets the epoll instance to which sockets are added when they are bound, with the port's index in the low bits of
      * the event data.
      */
     void register(final int epollDescriptor, final long data) {
@@ -52,22 +53,29 @@ final class UdpNetwork implements DatagramNetwork {
 
     @Override
     public DatagramPort open(final LinkSettings link) {
-        if (ports[link.link()] == null) {
-            ports[link.link()] = new UdpPort(arena);
+        int index = 0;
+        while (index < ports.length && !ports[index].isClosed()) {
+            index++;
         }
-        ports[link.link()].configure(link);
-        ports[link.link()].setInterface(interfaces[link.link()]);
+        if (index == ports.length) {
+            ports = Arrays.copyOf(ports, index + 1);
+            ports[index] = new UdpPort(arena);
+        }
+        ports[index].configure(link);
+        ports[index].setInterface(interfaces[link.link()]);
         bindAll();
-        return ports[link.link()];
+        return ports[index];
     }
 
     /** Moves a link to another interface. Without one, the socket stays as it is, and the link's pings time out. */
     void setInterface(final int link, final LocalInterface local) {
         if (local != null) {
             interfaces[link] = local.index();
-            if (ports[link] != null) {
-                ports[link].setInterface(local.index());
-                bindAll();
+            for (final UdpPort port : ports) {
+                if (port.isFor(link, local.address())) {
+                    port.setInterface(local.index());
+                    bindAll();
+                }
             }
         }
     }
@@ -75,12 +83,13 @@ final class UdpNetwork implements DatagramNetwork {
     private void bindAll() {
         bindPending = false;
         receiveBufferBytes = UdpPort.BUFFER;
-        for (final UdpPort port : ports) {
-            if (port != null && port.needsBind()) {
-                port.bind(epollFd, epollData);
+        for (int index = 0; index < ports.length; index++) {
+            final UdpPort port = ports[index];
+            if (port.needsBind()) {
+                port.bind(epollFd, epollData | index);
                 bindPending |= !port.isBound();
             }
-            if (port != null && port.isBound()) {
+            if (port.isBound()) {
                 receiveBufferBytes = Math.min(receiveBufferBytes, port.receiveBufferBytes());
             }
         }
@@ -105,10 +114,10 @@ final class UdpNetwork implements DatagramNetwork {
         return bindPending ? bindRetryNs : Long.MAX_VALUE;
     }
 
-    /** Reads one batch from a link's socket into the protocol and returns the number of messages read. */
-    int receive(final int link, final KnetProtocol protocol, final long nowNs) {
-        final UdpPort port = ports[link];
-        if (port == null || !port.isBound()) {
+    /** Reads one batch from a port's socket into the protocol and returns the number of messages read. */
+    int receive(final int index, final KnetProtocol protocol, final long nowNs) {
+        final UdpPort port = ports[index];
+        if (!port.isBound()) {
             return 0;
         }
         final int received = receiving.receive(port.descriptor());
@@ -134,7 +143,7 @@ final class UdpNetwork implements DatagramNetwork {
     public boolean discardReceived() {
         boolean any = false;
         for (final UdpPort port : ports) {
-            any |= port != null && port.isBound() && receiving.discard(port.descriptor());
+            any |= port.isBound() && receiving.discard(port.descriptor());
         }
         return any;
     }

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The UDP socket of one link number. It is reused when the link is reconfigured, because its native memory lives as
+ * The UDP socket of one address of a link. It is reused after it has been closed, because its native memory lives as
  * long as the arena. Confined to the ring thread.
  */
 final class UdpPort implements DatagramPort {
@@ -40,6 +40,14 @@ final class UdpPort implements DatagramPort {
 
     UdpPort(final Arena arena) {
         this.sending = new BatchSender(arena);
+    }
+
+    boolean isClosed() {
+        return link == null;
+    }
+
+    boolean isFor(final int number, final InetAddress address) {
+        return link != null && link.link() == number && link.bindAddress().equals(address);
     }
 
     /** Assigns the address for {@link #bind}. */
@@ -73,7 +81,7 @@ final class UdpPort implements DatagramPort {
             fd = UdpSockets.open(ipv6, BUFFER);
             UdpSockets.tuneForKnet(fd, ipv6, link.dscp());
             UdpSockets.bind(fd, link.bindAddress(), link.port(), interfaceIndex);
-            UdpSockets.register(fd, epollFd, epollData | link.link());
+            UdpSockets.register(fd, epollFd, epollData);
         } catch (final LinuxException e) {
             fd = UdpSockets.closeIfOpen(fd);
             if (!failureLogged) {

@@ -61,6 +61,16 @@ public final class KnetPeer {
         this.reassembly = reassembly;
     }
 
+    /** Returns the link with a number from a frame, or {@code null} if there is none. */
+    public PeerLink link(final int number) {
+        return number >= 0 && number < links.length ? links[number] : null;
+    }
+
+    /** Returns whether the peer is reachable and runs libknet, with C corosync or with Gatun. */
+    public boolean isReachableWithLibknet() {
+        return usesLibknet && isReachable();
+    }
+
     public Format format(final KeyRing keys) {
         if (sessionState == SessionState.NONE || keys.derivation() == null) {
             return Format.LEGACY;

@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import org.gatun.engine.config.model.KnetSettings;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.SendResult;
+import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,7 +98,7 @@ public final class LinkMonitor {
     private LinkHealth.Pacing pacingOfUnreachablePeers() {
         LinkHealth.Pacing pacing = LinkHealth.Pacing.IMMEDIATE;
         for (final KnetPeer peer : table.peers()) {
-            if (peer.usesLibknet && peer.isReachable()) {
+            if (peer.isReachableWithLibknet()) {
                 return LinkHealth.Pacing.LIBKNET;
             }
             pacing = peer.usesLibknet ? LinkHealth.Pacing.NORMAL : pacing;
@@ -129,6 +130,9 @@ public final class LinkMonitor {
         final LinkHealth.State before = link.health.state();
         link.health.checkTimeout(nowNs);
         onStateChange(link, before);
+        if (link.migration.isPending()) {
+            schedule(link.migration.doWork(control, table, nowNs));
+        }
         if (link.unansweredPing != null) {
             final byte[] ping = link.unansweredPing;
             link.unansweredPing = null;
@@ -290,6 +294,16 @@ public final class LinkMonitor {
             link.blackHole.onPong(sentNs);
             schedule(nowNs);
         }
+    }
+
+    /** Handles a frame of a {@link PathMigration}, from any address. It says nothing about the current path. */
+    public void onPathFrame(final KnetPeer peer, final byte[] frame, final UdpEndpoint source, final long now) {
+        final PeerLink link = peer.link(frame[KnetFrame.LINK]);
+        if (link != null && link.migration.onFrame(control, frame, source, now)) {
+            table.selectLinks();
+        }
+        nowNs = now;
+        schedule(now);
     }
 
     public void onProbe(final PeerLink link, final byte[] probe) {

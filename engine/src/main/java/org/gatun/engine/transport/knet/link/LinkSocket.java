@@ -7,7 +7,7 @@ import org.gatun.engine.transport.DatagramBatch;
 import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.port.DatagramPort;
 
-/** The local end of one link, shared by all peers: its port and the batch being sent. Confined to the ring thread. */
+/** One local address of one link, shared by all peers: its port and the batch being sent. Confined to the ring thread. */
 public final class LinkSocket {
     public final DatagramPort port;
     final ControlBudget budget = new ControlBudget();
@@ -67,9 +67,12 @@ public final class LinkSocket {
         return settings.bindAddress();
     }
 
-    boolean matches(final LinkSettings other) {
-        return other.link() == settings.link()
-                && other.port() == settings.port()
-                && address().equals(other.bindAddress());
+    /** Returns whether the socket belongs to the link, at its configured address or at a previous one. */
+    boolean belongsTo(final LinkSettings link) {
+        return link.link() == settings.link() && link.port() == settings.port() && link.bindAddress() != null;
+    }
+
+    boolean matches(final LinkSettings link) {
+        return belongsTo(link) && address().equals(link.bindAddress());
     }
 }

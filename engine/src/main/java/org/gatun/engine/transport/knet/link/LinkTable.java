@@ -8,12 +8,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.function.Predicate;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.frame.KnetFragmentAssembler;
-import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.port.DatagramNetwork;
 
 /**
@@ -24,12 +24,11 @@ public final class LinkTable {
     private final DatagramNetwork network;
     private final SegmentAllocator memory;
     private final int localNodeId;
-    /** The local addresses by link number, including links that have no peer and thus no socket. */
-    private final InetAddress[] addresses = new InetAddress[KnetFrame.LINKS];
-    /** The local sockets, indexed by link number. */
-    private final LinkSocket[] sockets = new LinkSocket[KnetFrame.LINKS];
+    /** The configured links, including those that have no peer and thus no socket. */
+    private List<LinkSettings> configured = List.of();
+    /** A link has several sockets while a {@link PathMigration} changes its local address. */
+    private LinkSocket[] sockets = {};
 
-    private LinkSocket[] openSockets = {};
     private KnetPeer[] peers = {};
     /** Reassembly buffers of removed peers, kept for reuse because the allocator cannot free them. */
     private final Queue<KnetFragmentAssembler> spareReassemblies = new ArrayDeque<>();
@@ -58,14 +57,18 @@ public final class LinkTable {
         return links;
     }
 
-    /** Returns the open sockets, by ascending link number. The caller must not modify the array. */
+    /** Returns the open sockets. The caller must not modify the array. */
     public LinkSocket[] sockets() {
-        return openSockets;
+        return sockets;
     }
 
     /** Returns the local address on a link, or {@code null} if this node does not use the link. */
     public InetAddress address(final int link) {
-        return addresses[link];
+        return configured.stream()
+                .filter(settings -> settings.link() == link)
+                .findFirst()
+                .map(LinkSettings::bindAddress)
+                .orElse(null);
     }
 
     public LinkPolicy policy() {
@@ -90,14 +93,9 @@ public final class LinkTable {
     /** Applies a configuration: removes obsolete links, updates the remaining ones and adds new ones. */
     public void apply(final TotemSettings settings, final long nowNs) {
         policy = LinkPolicy.of(settings.knet());
-        Arrays.fill(addresses, null);
-        settings.links().forEach(link -> addresses[link.link()] = link.bindAddress());
-        for (int link = 0; link < sockets.length; link++) {
-            if (sockets[link] != null && settings.links().stream().noneMatch(sockets[link]::matches)) {
-                sockets[link].port.close();
-                sockets[link] = null;
-            }
-        }
+        configured = settings.links();
+        // First, because a new link may need the address and port of a removed one.
+        retainSockets(socket -> configured.stream().anyMatch(socket::belongsTo));
         final List<PeerLink> next = new ArrayList<>();
         for (final KnetPeer peer : peers) {
             if (settings.nodes().stream().noneMatch(node -> node.nodeId() == peer.nodeId)) {
@@ -108,18 +106,41 @@ public final class LinkTable {
         }
         for (final NodeEntry node : settings.nodes()) {
             if (node.nodeId() != localNodeId) {
-                apply(node, settings.links(), nowNs);
+                apply(settings.localNode(), node, nowNs);
                 Arrays.stream(peer(node.nodeId()).links)
                         .filter(Objects::nonNull)
                         .forEach(next::add);
             }
         }
         links = List.copyOf(next);
-        openSockets = Arrays.stream(sockets).filter(Objects::nonNull).toArray(LinkSocket[]::new);
+        closeUnusedSockets();
         selectLinks();
     }
 
-    private void apply(final NodeEntry node, final List<LinkSettings> configured, final long nowNs) {
+    /** Closes the sockets of previous addresses that no path needs any more. */
+    void closeUnusedSockets() {
+        retainSockets(socket -> configured.stream().anyMatch(socket::matches)
+                || links.stream().anyMatch(link -> link.migration.holds(socket)));
+    }
+
+    private void retainSockets(final Predicate<LinkSocket> isNeeded) {
+        Arrays.stream(sockets).filter(isNeeded.negate()).forEach(socket -> socket.port.close());
+        sockets = Arrays.stream(sockets).filter(isNeeded).toArray(LinkSocket[]::new);
+    }
+
+    /** Returns the socket for a link's configured address, and opens it if necessary. */
+    private LinkSocket socket(final LinkSettings settings) {
+        for (final LinkSocket socket : sockets) {
+            if (socket.matches(settings)) {
+                return socket;
+            }
+        }
+        sockets = Arrays.copyOf(sockets, sockets.length + 1);
+        sockets[sockets.length - 1] = new LinkSocket(settings, network.open(settings), this::onSendFailure);
+        return sockets[sockets.length - 1];
+    }
+
+    private void apply(final NodeEntry local, final NodeEntry node, final long nowNs) {
         KnetPeer peer = peer(node.nodeId());
         if (peer == null) {
             peer = new KnetPeer(
@@ -135,17 +156,14 @@ public final class LinkTable {
             if (settings.bindAddress() == null || destination == null) {
                 continue;
             }
-            if (sockets[settings.link()] == null) {
-                sockets[settings.link()] = new LinkSocket(settings, network.open(settings), this::onSendFailure);
-            }
-            final PeerLink old = before[settings.link()];
-            if (old != null && old.socket == sockets[settings.link()] && old.destination.equals(destination)) {
-                old.tune(settings);
-                peer.links[settings.link()] = old;
-            } else {
-                peer.links[settings.link()] =
-                        new PeerLink(peer, settings, sockets[settings.link()], destination, nowNs);
-            }
+            final int number = settings.link();
+            final LinkSocket socket = socket(settings);
+            final PeerLink link = before[number] != null && before[number].socket.belongsTo(settings)
+                    ? before[number]
+                    : new PeerLink(peer, settings, socket, destination, nowNs);
+            link.tune(settings);
+            link.migration.configure(socket, local, node, nowNs);
+            peer.links[number] = link;
         }
     }
 
@@ -203,7 +221,7 @@ public final class LinkTable {
     }
 
     public void close() {
-        for (final LinkSocket socket : openSockets) {
+        for (final LinkSocket socket : sockets) {
             socket.port.close();
         }
     }

@@ -21,11 +21,12 @@ public final class PeerLink {
     public final BlackHoleDetector blackHole = new BlackHoleDetector(new RetransmitTimer(this));
     public final LinkCounters counters = new LinkCounters();
     final DuplicateNodeDetector duplicates = new DuplicateNodeDetector();
-    /** The local socket used for sending. */
-    public final LinkSocket socket;
+    public final PathMigration migration;
+    /** The local socket used for sending. Only the {@link #migration} changes it and the destination. */
+    public LinkSocket socket;
 
-    public final InetAddress destination;
-    public final UdpEndpoint endpoint;
+    public InetAddress destination;
+    public UdpEndpoint endpoint;
     /** Differs between links, and between the two ends of one. */
     final int jitterSeed;
     /** The last result of {@link #backOff}, or 0 after a successful send. */
@@ -55,6 +56,7 @@ public final class PeerLink {
         this.mtu = new PathMtuDiscovery(new RetransmitTimer(this), ETHERNET_MTU - headerBytes(), nowNs);
         this.jitterSeed = Objects.hash(settings.bindAddress(), destination);
         this.endpoint = socket.port.endpoint(destination);
+        this.migration = new PathMigration(this);
     }
 
     void tune(final LinkSettings newSettings) {
@@ -90,8 +92,9 @@ public final class PeerLink {
         return backoffNs;
     }
 
-    /** Returns the bytes that the IP and UDP headers add to a datagram. */
+    /** Returns the bytes that the IP and UDP headers add to a datagram, on the current or the configured path. */
     int headerBytes() {
-        return destination instanceof Inet6Address ? HEADERS_IPV6 : HEADERS_IPV4;
+        final boolean isIpv6 = destination instanceof Inet6Address || settings.bindAddress() instanceof Inet6Address;
+        return isIpv6 ? HEADERS_IPV6 : HEADERS_IPV4;
     }
 }

@@ -8,8 +8,8 @@ import org.gatun.engine.config.model.LinkSettings;
  */
 public interface DatagramNetwork {
     /**
-     * Opens the socket of a link. The previous port with this link number has been closed. If the socket cannot be
-     * bound, the network keeps trying, and sends fail in the meantime.
+     * Opens the socket of a link. Ports with this link number and other addresses may be open. If the socket
+     * cannot be bound, the network keeps trying, and sends fail in the meantime.
      */
     DatagramPort open(LinkSettings link);
 
