@@ -271,6 +271,7 @@ class KnetReloadTest {
             gatun.editConfiguration(text -> text.replace("ring1_addr: fd77::1", "ring1_addr: fd77::11"));
             assertFalse(gatun.run("corosync-cfgtool", "-R").isSuccess());
             awaitLog(cluster, gatun, "New config has different address for link 1");
+            awaitLog(cluster, gatun, "nodelist.node.0.ring1_addr would change from fd77::1 to fd77::11, but node");
             assertTrue(gatun.run("corosync-cmapctl", "-g", "nodelist.node.0.ring1_addr")
                     .output()
                     .endsWith("= fd77::1\n"));

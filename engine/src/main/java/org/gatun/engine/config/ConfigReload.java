@@ -84,13 +84,18 @@ public final class ConfigReload {
      *
      * @param followsPeers whether the engine follows its peers' host names. They then need not resolve, and keep their
      *     current addresses
+     * @param obstacle why the address of a node cannot change now, or an empty string if it can
      * @throws ConfigurationException if the file is invalid
      */
     public static ConfigReload prepare(
-            final ConfigFile file, final EffectiveConfig before, final HostResolver host, final boolean followsPeers)
+            final ConfigFile file,
+            final EffectiveConfig before,
+            final HostResolver host,
+            final boolean followsPeers,
+            final String obstacle)
             throws ConfigurationException {
         final ConfigReload reload = new ConfigReload(file, before, host, followsPeers);
-        checkLinks(before.totem(), reload.effective.totem());
+        reload.checkLinks(before.totem(), reload.effective.totem(), obstacle);
         return reload;
     }
 
@@ -164,18 +169,18 @@ public final class ConfigReload {
     }
 
     /** Rejects link changes that take one reload to remove the link and another to add it back. */
-    private static void checkLinks(final TotemSettings before, final TotemSettings after)
+    private void checkLinks(final TotemSettings running, final TotemSettings after, final String obstacle)
             throws ConfigurationException {
         final List<String> problems = new ArrayList<>();
-        for (final LinkSettings old : before.links()) {
+        for (final LinkSettings old : running.links()) {
             for (final LinkSettings link : after.links()) {
                 if (link.link() == old.link() && link.knetSctp() != old.knetSctp()) {
                     problems.add("New config has different knet transport for link " + old.link() + '.');
                 }
             }
         }
-        for (final NodeEntry old : before.nodes()) {
-            compareAddresses(old, Objects.requireNonNullElse(after.node(old.nodeId()), old), problems);
+        for (final NodeEntry old : running.nodes()) {
+            compareAddresses(old, Objects.requireNonNullElse(after.node(old.nodeId()), old), obstacle, problems);
         }
         if (after.links().stream().noneMatch(link -> link.bindAddress() != null)) {
             problems.add("New config has no address for this node.");
@@ -188,14 +193,16 @@ public final class ConfigReload {
         }
     }
 
-    private static void compareAddresses(final NodeEntry before, final NodeEntry after, final List<String> problems) {
-        for (int link = 0; link < before.addresses().size(); link++) {
-            final InetAddress old = before.addresses().get(link);
+    private void compareAddresses(
+            final NodeEntry running, final NodeEntry after, final String obstacle, final List<String> problems) {
+        for (int link = 0; link < running.addresses().size(); link++) {
+            final InetAddress old = running.addresses().get(link);
             final InetAddress now = after.addresses().get(link);
-            if (old != null && now != null && !old.equals(now)) {
-                problems.add("New config has different address for link " + link + ": it would change from "
-                        + IpAddressFormatter.of(old) + " to "
-                        + IpAddressFormatter.of(now) + '.');
+            if (old != null && now != null && !old.equals(now) && !obstacle.isEmpty()) {
+                final String key = after.addressKey(link);
+                problems.add("New config has different address for link " + link + ": " + file.where(key) + ": " + key
+                        + " would change from " + IpAddressFormatter.of(old) + " to " + IpAddressFormatter.of(now)
+                        + ", but " + obstacle + '.');
             }
         }
     }

@@ -5,8 +5,11 @@ import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.model.IpAddressFormatter;
@@ -15,6 +18,9 @@ import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.transport.KnetLink;
+import org.gatun.engine.transport.KnetLinkStatusSource;
+import org.gatun.engine.transport.LinkState;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,24 +43,28 @@ final class ExitNotifier {
 
     private final ExitNotice notice;
     private final PipeMailbox destinations;
+    /** The knet links, or {@code null} for other transports. */
+    private final KnetLinkStatusSource links;
     /** The interface index of each link, by link number. */
     private final Map<Integer, Integer> interfaces = new HashMap<>();
 
     private TotemSettings settings;
     private int[] recipients = {};
 
-    private ExitNotifier(final TotemSettings settings, final PipeMailbox destinations) {
+    private ExitNotifier(
+            final TotemSettings settings, final KnetLinkStatusSource links, final PipeMailbox destinations) {
         final byte[] secret = new byte[ExitNotice.SECRET_LENGTH];
         new SecureRandom().nextBytes(secret);
         this.notice = new ExitNotice(secret);
         this.settings = settings;
+        this.links = links;
         this.destinations = destinations;
     }
 
     /** Returns a notifier with a new secret, or {@code null} if the process is out of descriptors. */
-    static ExitNotifier create(final TotemSettings settings) {
+    static ExitNotifier create(final TotemSettings settings, final KnetLinkStatusSource links) {
         try {
-            return new ExitNotifier(settings, PipeMailbox.open());
+            return new ExitNotifier(settings, links, PipeMailbox.open());
         } catch (final IOException e) {
             LOG.warn("The engine will send no exit notice: {}", e.getMessage());
             return null;
@@ -88,7 +98,7 @@ final class ExitNotifier {
     }
 
     private void publish() {
-        destinations.put(String.join(" ", destinations(settings, recipients, interfaces)));
+        destinations.put(String.join(" ", destinations(settings, links, recipients, interfaces)));
     }
 
     private void supervise() {
@@ -115,21 +125,35 @@ final class ExitNotifier {
         }
     }
 
-    /** Returns {@code address/port} for each link of each recipient except the local node. */
+    /**
+     * Returns {@code address/port} for each link of each recipient except the local node. During an address change that
+     * is both the configured address and the one in use, unless a node that must not get the notice may have it.
+     */
     static List<String> destinations(
-            final TotemSettings settings, final int[] recipients, final Map<Integer, Integer> interfaces) {
+            final TotemSettings settings,
+            final KnetLinkStatusSource links,
+            final int[] recipients,
+            final Map<Integer, Integer> interfaces) {
         final List<String> destinations = new ArrayList<>();
         for (final LinkSettings link : settings.links()) {
             final int scopeId = UdpSockets.needsScope(link.bindAddress()) ? interfaces.getOrDefault(link.link(), 0) : 0;
+            final Set<String> wanted = new LinkedHashSet<>();
+            final Set<String> others = new HashSet<>();
             for (final NodeEntry node : settings.nodes()) {
-                final InetAddress address = node.addresses().get(link.link());
-                if (address != null
-                        && node.nodeId() != settings.localNode().nodeId()
-                        && NodeIds.contains(recipients, node.nodeId())) {
-                    destinations.add(
-                            IpAddressFormatter.of(address) + (scopeId == 0 ? "" : "%" + scopeId) + "/" + link.port());
+                final boolean isRecipient =
+                        node.nodeId() != settings.localNode().nodeId() && NodeIds.contains(recipients, node.nodeId());
+                final Set<String> addresses = isRecipient ? wanted : others;
+                final InetAddress configured = node.addresses().get(link.link());
+                final LinkState used = links == null ? null : links.state(new KnetLink(node.nodeId(), link.link()));
+                if (configured != null) {
+                    addresses.add(IpAddressFormatter.of(configured));
+                }
+                if (used != null) {
+                    addresses.add(used.destination());
                 }
             }
+            wanted.removeAll(others);
+            wanted.forEach(to -> destinations.add(to + (scopeId == 0 ? "" : "%" + scopeId) + "/" + link.port()));
         }
         return destinations;
     }

@@ -142,6 +142,8 @@ final class LiveConfiguration {
             return false;
         }
         final TotemSettings moved = totem().withPeerAddress(link.nodeId(), link.link(), address);
+        // Replace the link instead of migrating it: its old address must not stay valid.
+        transport.reconfigure(totem().withPeerAddress(link.nodeId(), link.link(), null));
         transport.reconfigure(moved);
         effective = new EffectiveConfig(effective.keys(), moved, effective.logging());
         return true;
@@ -189,13 +191,14 @@ final class LiveConfiguration {
 
     private void readFile() {
         final EffectiveConfig before = effective;
+        final String obstacle = transport.addressChangeObstacle();
         reader.execute(() -> {
             try {
                 final ConfigFile file = configuration.source().read();
                 final ConfigMap loaded = file.keys().copy();
                 MisspelledKey.logAll(file);
                 final ConfigReload fresh =
-                        ConfigReload.prepare(file, before, process.resolver(), process.followsPeers());
+                        ConfigReload.prepare(file, before, process.resolver(), process.followsPeers(), obstacle);
                 final KeyRotation keyRotation = transport.keyRotation();
                 if (keyRotation != null) {
                     keyRotation.prepare(fresh.effective().totem().knet().crypto());

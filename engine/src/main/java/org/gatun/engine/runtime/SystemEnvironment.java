@@ -60,7 +60,7 @@ final class SystemEnvironment implements EngineEnvironment {
         transport = closer.add(createTransport(configuration), RingTransport::close);
         capabilities = OfferedExtensions.offered(gatun, transport);
         exitNotifier = process.exitsWithEngine() && capabilities.contains(ProtocolExtension.EXIT_NOTICE)
-                ? ExitNotifier.create(configuration.totem())
+                ? ExitNotifier.create(configuration.totem(), transport.knetLinks())
                 : null;
         final WorkerThread clientFiles = closer.add(background("client-cleanup"), WorkerThread::shutdownAndAwait);
         server = closer.add(

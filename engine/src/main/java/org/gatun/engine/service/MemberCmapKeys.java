@@ -20,6 +20,17 @@ public final class MemberCmapKeys {
     MemberCmapKeys(final ConfigMap config, final NodeDirectory nodes) {
         this.config = config;
         this.nodes = nodes;
+        config.track("config.reload_in_progress", ConfigMap.TRACK_ALL, (key, event, now, before) -> updateAddresses());
+    }
+
+    /** Publishes the addresses that a reload has changed. A node that it has removed keeps its last ones. */
+    private void updateAddresses() {
+        for (final String key : config.list(PREFIX)) {
+            final int nodeId = nodeOfStatus(key);
+            if (nodeId != 0 && !nodes.addresses(nodeId).isEmpty()) {
+                config.put(key(nodeId, "ip"), ConfigValue.ofString(nodes.describe(nodeId)));
+            }
+        }
     }
 
     void update(final int[] left, final int[] joined) {

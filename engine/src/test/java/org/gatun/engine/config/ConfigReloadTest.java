@@ -18,6 +18,7 @@ import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.transport.RingTransport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ class ConfigReloadTest {
 
     private final FakeHostResolver host = new FakeHostResolver("host", "127.0.0.1");
     private final List<String> events = new ArrayList<>();
+    private String obstacle = RingTransport.FIXED_ADDRESSES;
     private Path path;
     private ConfigMap live;
     private EffectiveConfig effective;
@@ -58,7 +60,7 @@ class ConfigReloadTest {
     }
 
     private ConfigReload prepare() throws ConfigurationException {
-        return ConfigReload.prepare(ConfigFile.read(path), effective, host, false);
+        return ConfigReload.prepare(ConfigFile.read(path), effective, host, false, obstacle);
     }
 
     private String reloadError() {
@@ -198,6 +200,22 @@ class ConfigReloadTest {
         }
     }
 
+    @Test
+    void shouldAcceptChangedAddressesUnlessThereIsAnObstacle() throws IOException, ConfigurationException {
+        start("transport: knet", nodes(3));
+        write("transport: knet", nodes(3).replace("127.0.0.2", "127.0.1.2"));
+        obstacle = "node 3 runs C corosync";
+        assertTrue(
+                reloadError()
+                        .contains(path + ":14: nodelist.node.1.ring0_addr would change from 127.0.0.2 to 127.0.1.2,"
+                                + " but node 3 runs C corosync."),
+                this::reloadError);
+        obstacle = "";
+        assertEquals(
+                "127.0.1.2",
+                prepare().effective().totem().node(2).addresses().getFirst().getHostAddress());
+    }
+
     /** The file is unchanged, but DNS now returns additional addresses. */
     @ParameterizedTest
     @CsvSource({"ipv6-4, false", "ipv4-6, true", "ipv4, true"})
@@ -211,7 +229,7 @@ class ConfigReloadTest {
         if (accepted) {
             assertEquals(List.of(), prepare().ignoredKeys());
         } else {
-            assertTrue(reloadError().contains("would change from 10.77.0.1 to fd77::1."));
+            assertTrue(reloadError().contains("would change from 10.77.0.1 to fd77::1, but"));
         }
     }
 

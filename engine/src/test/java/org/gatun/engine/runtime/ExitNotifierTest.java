@@ -20,8 +20,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.transport.CountingTransportListener;
+import org.gatun.engine.transport.knet.FakeNetwork;
+import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
@@ -122,15 +126,36 @@ class ExitNotifierTest {
         final TotemSettings settings = KnetNode.settings(directory, 1, 4, 5410, "");
         assertEquals(
                 List.of("127.0.0.2/5410", "127.0.0.4/5410"),
-                ExitNotifier.destinations(settings, new int[] {1, 2, 4, 9}, Map.of(0, 1)));
+                ExitNotifier.destinations(settings, null, new int[] {1, 2, 4, 9}, Map.of(0, 1)));
+    }
+
+    @Test
+    void shouldAddressTheOldAndTheNewAddressOfAPeerThatIsMoving() {
+        final TotemSettings settings = KnetNode.settings(directory, 1, 3, 5410, "");
+        final TotemSettings moved = settings.withPeerAddress(2, 0, InetAddress.ofLiteral("127.0.1.2"));
+        try (KnetProtocol knet = new KnetProtocol(settings, SessionSettings.DEFAULT, new FakeNetwork().ports(1))) {
+            knet.start(new CountingTransportListener(), 0);
+            knet.reconfigure(moved);
+            assertEquals(
+                    List.of("127.0.1.2/5410", "127.0.0.2/5410", "127.0.0.3/5410"),
+                    ExitNotifier.destinations(moved, knet.knetLinks(), new int[] {1, 2, 3}, Map.of()));
+
+            // Node 2 is to take over the address that the evicted node 3 still uses.
+            final TotemSettings shifted = settings.withPeerAddress(2, 0, InetAddress.ofLiteral("127.0.0.3"))
+                    .withPeerAddress(3, 0, InetAddress.ofLiteral("127.0.0.4"));
+            knet.reconfigure(shifted);
+            assertEquals(
+                    List.of("127.0.0.2/5410"),
+                    ExitNotifier.destinations(shifted, knet.knetLinks(), new int[] {1, 2}, Map.of()));
+        }
     }
 
     @Test
     void shouldGenerateNewSecretForEachIncarnation() {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, 5410, "");
         assertNotEquals(
-                ExitNotifier.create(settings).notice().text(),
-                ExitNotifier.create(settings).notice().text());
+                ExitNotifier.create(settings, null).notice().text(),
+                ExitNotifier.create(settings, null).notice().text());
     }
 
     private String peerAddress() {

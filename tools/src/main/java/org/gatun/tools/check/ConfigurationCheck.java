@@ -111,7 +111,8 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
         try {
             return ReloadPreview.of(engine, file, names);
         } catch (final ConfigurationException e) {
-            return List.of(CheckFinding.error(file.toString(), "is invalid: " + e.getMessage()));
+            return List.of(
+                    CheckFinding.error(file.toString(), "the engine would refuse to reload it: " + e.getMessage()));
         }
     }
 

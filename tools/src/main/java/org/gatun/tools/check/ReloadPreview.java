@@ -24,6 +24,7 @@ import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.votequorum.QuorumPrediction;
+import org.gatun.engine.transport.RingTransport;
 import org.gatun.tools.check.ComparableSettings.Setting;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
@@ -51,7 +52,10 @@ final class ReloadPreview {
         file = ConfigFile.read(path);
         final ConfigFile running = ConfigFile.of("the running engine", engine.keys());
         before = new TotemConfigReader(running, names.at(running.keys(), oldKeys.getU32(LOCAL_POSITION, 0))).read();
-        reload = ConfigReload.prepare(ConfigFile.read(path), new EffectiveConfig(oldKeys, before), names, false);
+        final String obstacle = Objects.toString(
+                engine.statistics().get("stats.engine.address_change_obstacle"), RingTransport.FIXED_ADDRESSES);
+        reload = ConfigReload.prepare(
+                ConfigFile.read(path), new EffectiveConfig(oldKeys, before), names, false, obstacle);
         keys = engine.keys();
         reload.commit(keys);
     }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -119,6 +120,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
         assessment.checkLinks(LinkReport.State.DEGRADED);
         assessment.checkRotation();
         assessment.checkRejections();
+        assessment.checkAddressChanges();
         assessment.checkQuorumSettings();
         assessment.problems().addAll(ConfigDrift.of(state));
         if (state.isCryptoChangePending()) {
@@ -266,6 +268,16 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
             // A reload may have removed a node since.
             addresses.keySet().retainAll(state.nodes().keySet());
             warn(id, text, List.copyOf(addresses.keySet()), node -> state.label(node) + " at " + addresses.get(node));
+        }
+
+        void checkAddressChanges() {
+            final String pending = Objects.toString(state.statistics().get("stats.engine.pending_address_changes"), "");
+            if (!pending.isEmpty()) {
+                final String text =
+                        "an address change is incomplete: " + TerminalText.someOf(List.of(pending.split(", ")))
+                                + ". Keep the old addresses, and check the new ones and the file on these nodes";
+                add(Severity.WARNING, "address-change-pending", text);
+            }
         }
 
         void checkQuorumSettings() {

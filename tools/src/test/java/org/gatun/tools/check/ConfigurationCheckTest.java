@@ -329,8 +329,23 @@ class ConfigurationCheckTest {
         final EngineState engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine, write("a", "", nodes(2, 3)));
         assertEquals(1, findings.size(), findings::toString);
-        assertTrue(findings.getFirst().startsWith("ERROR a/corosync.conf: is invalid: "), findings::toString);
+        assertTrue(
+                findings.getFirst().startsWith("ERROR a/corosync.conf: the engine would refuse to reload it: "),
+                findings::toString);
         assertTrue(findings.getFirst().contains("this node, 1, is missing"), findings::toString);
+    }
+
+    @Test
+    void shouldPredictWhetherTheEngineAcceptsAnAddressChange() throws IOException, ConfigurationException {
+        final EngineState engine = running(write("a", "", nodes(1, 2)), 1, 2);
+        final Path file = write("a", "", nodes(1, 2).replace("10.0.0.2", "10.0.9.2"));
+        assertLinesMatch(
+                List.of("ERROR .* refuse .*conf:15: nodelist.node.1.ring0_addr .* does not use Gatun's own knet .*"),
+                reload(engine, file));
+        engine.statistics().put("stats.engine.address_change_obstacle", CmapValue.ofString("node 2 runs C corosync"));
+        assertLinesMatch(List.of("ERROR .* refuse .*, but node 2 runs C corosync.*"), reload(engine, file));
+        engine.statistics().put("stats.engine.address_change_obstacle", CmapValue.ofString(""));
+        assertLinesMatch(List.of("NOTE node 2: .*10.0.0.2.* -> .*10.0.9.2.*"), reload(engine, file));
     }
 
     @Test

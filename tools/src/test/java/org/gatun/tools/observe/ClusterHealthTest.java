@@ -129,6 +129,18 @@ class ClusterHealthTest {
     }
 
     @Test
+    void shouldNameTheKeyOfAnIncompleteAddressChange() {
+        final String key = "stats.engine.pending_address_changes";
+        state.statistics().put(key, CmapValue.ofString(""));
+        assertProblems(0);
+        state.statistics().put(key, CmapValue.ofString("nodelist.node.1.ring0_addr with node 2"));
+        assertProblems(
+                1,
+                "WARNING: an address change is incomplete: nodelist.node.1.ring0_addr with node 2. Keep the old"
+                        + " addresses, and check the new ones and the file on these nodes");
+    }
+
+    @Test
     void shouldNameRejectedPacketsOnlyIfTheyExplainAProblem() {
         state.statistics()
                 .put(

@@ -36,6 +36,8 @@ public record EngineStatistics(StatisticsMap map) {
         u32("stats.pg.msg_queue_avail", groups::available);
         u64("stats.engine.rx_dropped", transport::rxDropped);
         map.add(RejectedSources.KEY, () -> ConfigValue.ofString(transport.rejectedSources(System.nanoTime())));
+        map.add("stats.engine.address_change_obstacle", () -> ConfigValue.ofString(transport.addressChangeObstacle()));
+        map.add("stats.engine.pending_address_changes", () -> ConfigValue.ofString(transport.pendingAddressChanges()));
         u64("stats.engine.tx_dropped", transport::txDropped);
         map.add(
                 "stats.engine.cycle_time",
