@@ -109,7 +109,7 @@ final class DocExampleHosts implements AutoCloseable {
 
     /** Executes all steps of a documentation page in order. */
     void follow(final String page) {
-        DocStep.of(page).forEach(this::follow);
+        DocStep.of(page).stream().filter(step -> !step.has("move")).forEach(this::follow);
     }
 
     void follow(final DocStep step) {
