@@ -65,7 +65,7 @@ public final class RecentChanges {
         return recorded.isEmpty() ? List.copyOf(observed) : recorded;
     }
 
-    /** Returns the changes that the engine has recorded, oldest first. C corosync records none. */
+    /** Returns the engine's latest consecutive changes since it started, oldest first. C corosync records none. */
     public static List<Change> recorded(final EngineState state) {
         final CmapValue history = state.statistics().get(MemberReport.HISTORY.key(state.localNodeId()));
         if (history == null) {
@@ -83,11 +83,11 @@ public final class RecentChanges {
                 .toList();
     }
 
-    /** Returns one terminal line for each of the last few changes, newest first. */
-    public static List<String> lines(final List<Change> changes, final int width) {
+    /** Returns one printable line for each of the last few changes, newest first. */
+    public static List<String> lines(final List<Change> changes) {
         return changes.reversed().stream()
                 .limit(MAX_LINES)
-                .map(change -> TerminalText.fit(TIME.format(change.at()) + ' ' + change.text(), width))
+                .map(change -> TerminalText.printable(TIME.format(change.at()) + ' ' + change.text()))
                 .toList();
     }
 }

@@ -54,11 +54,16 @@ public final class StatusText {
         if (groups.size() > MAX_GROUPS) {
             lines.add("and " + (groups.size() - MAX_GROUPS) + " more (all groups: gatun top --once)");
         }
-        if (!changes.isEmpty() && lines.size() + 1 < HEIGHT) {
+        if (!changes.isEmpty() && lines.size() < HEIGHT) {
             lines.add("Recent membership changes (details: gatun why)");
-            RecentChanges.lines(changes, width).stream()
-                    .limit(HEIGHT - lines.size())
-                    .forEach(lines::add);
+        }
+        int rows = lines.size();
+        for (final String change : RecentChanges.lines(changes)) {
+            // The terminal wraps a long line.
+            rows += Math.ceilDiv(change.length(), width);
+            if (rows <= HEIGHT) {
+                lines.add(change);
+            }
         }
         return lines.stream()
                 .map(line -> TerminalText.printable(line).stripTrailing())

@@ -1,6 +1,9 @@
 package org.gatun.tools.text;
 
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Prepares text for a terminal. Stateless. */
 public final class TerminalText {
@@ -36,6 +39,12 @@ public final class TerminalText {
         final int limit = Math.max(0, width - ELLIPSIS.length());
         final int afterSpace = line.lastIndexOf(' ', limit - 1) + 1;
         return printable(line.substring(0, afterSpace > width / 2 ? afterSpace : limit)) + ELLIPSIS;
+    }
+
+    /** Splits a line into rows of at most {@code width} columns, between words if possible. */
+    public static Stream<String> wrap(final String line, final int width) {
+        final String row = "\\S.{0," + Math.max(0, width - 1) + '}';
+        return Pattern.compile(row + "(?= |$)|" + row).matcher(line).results().map(MatchResult::group);
     }
 
     /** Returns a printable name, shortened in the middle, because either end may distinguish it. */

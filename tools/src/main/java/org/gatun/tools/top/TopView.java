@@ -103,7 +103,9 @@ public final class TopView {
 
     private void addChanges(final List<RecentChanges.Change> changes) {
         rows.add(ScreenRow.heading("RECENT MEMBERSHIP CHANGES"));
-        RecentChanges.lines(changes, width).forEach(line -> rows.add(ScreenRow.plain("%s", line)));
+        RecentChanges.lines(changes).stream()
+                .flatMap(line -> TerminalText.wrap(line, width))
+                .forEach(line -> rows.add(ScreenRow.plain("%s", line)));
     }
 
     private void addWork() {

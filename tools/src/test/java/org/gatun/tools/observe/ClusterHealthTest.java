@@ -181,6 +181,19 @@ class ClusterHealthTest {
         assertTrue(lines.size() < 24 && lines.stream().allMatch(line -> line.matches("[ -~]{1,80}")), lines::toString);
     }
 
+    @Test
+    void shouldPrintChangesInFull() {
+        state.settings().keySet().removeIf(key -> key.startsWith("nodelist."));
+        state.members().retainAll(List.of(1));
+        final String text = "word ".repeat(20) + "end.";
+        final List<String> lines = StatusText.of(
+                ClusterHealth.of(state),
+                state,
+                List.of(new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), text)),
+                80);
+        assertTrue(lines.getLast().endsWith(text), lines::toString);
+    }
+
     @ParameterizedTest
     @CsvSource({"NOT_EXIST,2", "LIBRARY,2", "TIMEOUT,2", "ACCESS,3", "TRY_AGAIN,3", "NO_MEMORY,3"})
     void shouldBeCriticalOnlyIfTheEngineHasFailed(final CsError error, final int exitStatus) {

@@ -145,7 +145,7 @@ class TopViewTest {
     }
 
     @Test
-    void shouldCutAChangeOnlyAtTheTerminalWidth() {
+    void shouldWrapAChangeAtTheTerminalWidth() {
         final EngineState state = state(0, 0, 0, 0, "");
         final List<RecentChanges.Change> changes =
                 List.of(new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), "word ".repeat(17) + "end"));
@@ -153,10 +153,9 @@ class TopViewTest {
                 .get(9)
                 .text()
                 .endsWith(" word end"));
-        assertTrue(TopView.of(state, state, changes, Instant.EPOCH, 100)
-                .get(9)
-                .text()
-                .endsWith(" word ..."));
+        final List<ScreenRow> rows = TopView.of(state, state, changes, Instant.EPOCH, 100);
+        assertTrue(rows.get(9).text().endsWith(" word".repeat(16)), rows::toString);
+        assertEquals("word end", rows.get(10).text());
     }
 
     @Test
