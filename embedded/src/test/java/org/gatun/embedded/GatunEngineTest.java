@@ -91,7 +91,7 @@ class GatunEngineTest {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("gatun-")
-                        || List.of("configuration", "log-work", "client-cleanup", "ring-id")
+                        || List.of("configuration", "log-work", "client-cleanup", "ring-id", "history")
                                 .contains(name))
                 .toList();
     }
@@ -439,6 +439,7 @@ class GatunEngineTest {
                 start(GatunEngine.builder().configuration(file(directory)).self(7));
         final Gatun gatun = engine.connect();
         assertTrue(Files.exists(directory.resolve("ringid_7")));
+        await("the history is saved", () -> Files.exists(directory.resolve("history_7")));
         assertFalse(engine.terminated().toCompletableFuture().isDone());
         try (Cfg cfg = Cfg.open(engine.endpoint(), (kind, error) -> {})) {
             cfg.tryShutdown(CfgShutdown.IMMEDIATE);

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.test.guests.QemuGuest.Line;
+import org.gatun.test.hosts.CommandRunner;
 
 /**
  * Two guests with pacemaker and diskless sbd. Node 1, the survivor, runs Gatun and is shared by all failovers. The
@@ -46,11 +47,27 @@ final class DisklessSbdCluster {
     }
 
     private QemuGuest boot(final int node, final String name, final String engine) throws IOException {
+        CommandRunner.run("mke2fs", "-q", "-F", "-t", "ext4", stateDisk(name), "64M")
+                .orThrow();
+        return boot(node, name, "engine=" + engine, stateDisk(name));
+    }
+
+    private QemuGuest boot(final int node, final String name, final String parameters, final String stateDisk)
+            throws IOException {
         return network.boot(
                 node,
                 name,
-                "stack=diskless quorum=" + quorum + " engine=" + engine,
-                List.of("root.img,snapshot=on", "gatun.img,readonly=on"));
+                "stack=diskless quorum=" + quorum + " " + parameters,
+                List.of("root.img,snapshot=on", "gatun.img,readonly=on", stateDisk));
+    }
+
+    private String stateDisk(final String name) {
+        return network.logs().resolve(name + ".img").toString();
+    }
+
+    /** Boots only Gatun on the victim of the named failover, with its state directory and without a network. */
+    QemuGuest rebootIsolated(final String name) throws IOException {
+        return boot(2, name + "-rebooted", "isolated=yes engine=" + GATUN, stateDisk(name));
     }
 
     /** Boots node 2 with {@code engine}, waits until the resource has moved there, and injects the fault. */

@@ -3,6 +3,7 @@ package org.gatun.test.guests;
 import static org.gatun.test.guests.DisklessSbdCluster.C_COROSYNC;
 import static org.gatun.test.guests.DisklessSbdCluster.GATUN;
 import static org.gatun.test.guests.DisklessSbdCluster.REJECT;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import org.junit.jupiter.api.AutoClose;
@@ -47,6 +48,24 @@ class WatchdogFencingTest {
     @Test
     void shouldFailOverWithoutOverlapAfterCableIsPulled() throws IOException {
         cluster.assertSafeFailover("pulled-cable", GATUN, QemuGuest::pullCable);
+    }
+
+    /** The watchdog fires while the node still gathers, and before the kernel would write the history back by itself. */
+    @Test
+    void shouldExplainTokenLossAfterWatchdogReset() throws IOException {
+        cluster.assertSafeFailover("evidence", GATUN, victim -> {
+            final long faultNs = System.nanoTime();
+            victim.pullCable();
+            victim.await("A processor failed", faultNs);
+            victim.run("kill -STOP $(cat /run/sbd.pid)");
+        });
+        try (QemuGuest rebooted = cluster.rebootIsolated("evidence")) {
+            final String why = rebooted.run("/opt/gatun/bin/gatun why");
+            assertTrue(
+                    why.matches("(?s).*: node 2 received no token for 30.0 s, found link 0 to node 1 down, and later"
+                            + " stopped without leaving.*: node 2 started. Members now 2\\..*"),
+                    why);
+        }
     }
 
     @Test

@@ -64,7 +64,10 @@ class WhyTest {
             assertReported("node 2 was lost. Node 1 received no ", "Members now 1 3, after ");
             cluster.engine(2).start();
             cluster.awaitRing(ALL, Cluster.FORMATION);
-            assertReported(": node 2 started. Members now 1 2 3");
+            assertReported(
+                    ": node 2 later stopped without leaving",
+                    ": node 2 was lost.",
+                    ": node 2 started. Members now 1 2 3");
             cluster.network().partition(List.of(List.of(1, 3), List.of(2)));
             cluster.awaitRing(List.of(1, 3), STEP);
             cluster.awaitRing(List.of(2), STEP);
@@ -101,6 +104,15 @@ class WhyTest {
             assertTrue(
                     !without.isSuccess() && without.output().contains("cannot connect to the engine on this host"),
                     without::output);
+            cluster.engine(1).kill();
+            cluster.engine(2).start();
+            cluster.awaitRing(List.of(2), Cluster.FORMATION);
+            // Only the disk of node 2 knows these. Its last stop was orderly.
+            final String saved = why(cluster.engine(2)).orThrow().output();
+            assertTrue(
+                    saved.matches("(?s).*without leaving.*Node 2 found link 0 to nodes 1 3 down.*Node 2 paused for .*"
+                            + "node 3 left cleanly[^\n]*\n[^\n]*: node 2 started.*"),
+                    saved);
         }
     }
 }

@@ -12,6 +12,7 @@ import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
 import org.gatun.engine.runtime.stats.EngineStatistics;
 import org.gatun.engine.runtime.stats.FormationMonitor;
+import org.gatun.engine.runtime.stats.HistoryFile;
 import org.gatun.engine.runtime.stats.KnetStatistics;
 import org.gatun.engine.runtime.stats.MembershipHistory;
 import org.gatun.engine.runtime.stats.ReportPublisher;
@@ -37,6 +38,7 @@ import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.worker.Agent;
 import org.gatun.engine.worker.BlockingTaskExecutor;
+import org.gatun.engine.worker.WorkerThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +53,7 @@ public final class Engine implements EngineControl {
     private final EngineEnvironment environment;
     private final RingTransport transport;
     private final SingleRing ring;
+    private final MembershipHistory history;
 
     private final ServiceManager services;
     private final StatisticsMap statistics = new StatisticsMap();
@@ -97,7 +100,7 @@ public final class Engine implements EngineControl {
             return () -> {};
         });
         final DutyCycleTracker cycles = new DutyCycleTracker(ringCounters);
-        final MembershipHistory history = new MembershipHistory();
+        history = new MembershipHistory(transport.knetLinks());
         final RingEventLogger ringLog = new RingEventLogger(this::ringParameters, history, this::onRingInstalled);
 
         final GroupLayer groups = new GroupLayer(options.arena(), parameters.nodeId(), parameters.netMtu());
@@ -153,6 +156,12 @@ public final class Engine implements EngineControl {
                     MemberReport.LINKS, nodeId, statistics, () -> KnetStatistics.report(links, nodeId), wake);
             linksQuery.track(configuration.keys(), ring.exchangeLinks(linksQuery)::request);
             housekeeping.add(linksQuery);
+        }
+        if (process.stateDirectory() != null) {
+            final WorkerThread disk = closer.add(new WorkerThread("history"), WorkerThread::shutdownAndAwait);
+            disk.setWake(wake);
+            housekeeping.add(disk);
+            history.persistIn(new HistoryFile(process.stateDirectory(), nodeId, disk));
         }
         housekeeping.addAll(process.agents());
         housekeeping.addAll(live.agents());
@@ -268,6 +277,7 @@ public final class Engine implements EngineControl {
     }
 
     private void leave() {
+        history.onLeave();
         ring.leave();
         loop.stop();
     }

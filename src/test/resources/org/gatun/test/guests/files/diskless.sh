@@ -1,5 +1,8 @@
 # Starts the engine, diskless sbd and pacemaker without systemd. The kernel command line sets $engine, the program to run.
+# A third disk holds the state directory. With $isolated, only the engine starts, and it reaches no other node.
 mount -t ext4 -o ro /dev/vdb /opt/gatun
+[ ! -e /dev/vdc ] || mount -t ext4 /dev/vdc /var/lib/corosync
+[ -z "$isolated" ] || nft 'add table inet f; add chain inet f i { type filter hook input priority 0; }; add rule inet f i iif eth0 drop'
 busybox syslogd -n -S -l 6 -O - &
 
 "$engine" -f &
@@ -8,6 +11,7 @@ until corosync-cmapctl -g runtime.votequorum.this_node_id >/dev/null 2>&1; do
   kill -0 $engine_pid
   sleep 2
 done
+[ -z "$isolated" ] || . /files/console.sh
 if [ "$quorum" = qdevice ]; then
   mkdir -p /run/corosync-qdevice
   corosync-qdevice -f &

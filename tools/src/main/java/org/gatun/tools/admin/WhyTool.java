@@ -20,8 +20,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "why",
         description = {
-            "Explains recent membership changes, oldest first, using the history that each member has recorded since it "
-                    + "started.",
+            "Explains recent membership changes, oldest first, using the history that each member keeps on disk.",
             "Changes are ordered by ring id. Each timestamp comes from one member's clock, which may be inaccurate.",
             "Also reports the local node's links that are or were degraded."
         })

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,15 @@ public final class RecentChanges {
         if (history == null) {
             return List.of();
         }
-        final List<RingChange> changes = RingChange.parseAll(history.toString());
+        final List<RingChange> changes = new ArrayList<>();
+        for (final RingChange change : RingChange.parseAll(history.toString())) {
+            if (!changes.isEmpty() && !changes.getLast().ring().equals(change.before())) {
+                changes.clear();
+            }
+            if (!change.members().isEmpty()) {
+                changes.add(change);
+            }
+        }
         final Map<String, String> texts = MembershipTimeline.of(Map.of(state.localNodeId(), changes)).stream()
                 .collect(Collectors.toMap(entry -> entry.ring().toString(), MembershipTimeline.Entry::text));
         return changes.stream()

@@ -37,7 +37,7 @@ public final class MembershipTimeline {
     /**
      * A human-readable explanation of one membership change.
      *
-     * @param at when the new ring was installed, by the clock of one of its members
+     * @param at when the new ring was installed or a node made its last record, by the clock of one member
      * @param involvedNodes the nodes that joined, left or contributed to the change
      * @param text the explanation, in complete sentences
      */
@@ -56,47 +56,42 @@ public final class MembershipTimeline {
 
     private final TreeMap<RingId, List<Report>> rings = new TreeMap<>(ORDER);
     private final Map<RingId, List<Report>> ends = new HashMap<>();
+    private final Map<RingId, List<Entry>> crashes = new HashMap<>();
     private final Set<Integer> seen = new HashSet<>();
 
     private MembershipTimeline(final Map<Integer, List<RingChange>> changes) {
         changes.forEach((node, list) -> withoutStarts(list).forEach(change -> {
             final Report report = new Report(node, change);
-            rings.computeIfAbsent(change.ring(), ring -> new ArrayList<>()).add(report);
-            ends.computeIfAbsent(change.before(), ring -> new ArrayList<>()).add(report);
+            if (change.ring().equals(RingId.NONE)) {
+                rings.computeIfAbsent(change.before(), ring -> new ArrayList<>());
+                crashes.computeIfAbsent(change.before(), ring -> new ArrayList<>())
+                        .add(describeCrash(report));
+            } else {
+                rings.computeIfAbsent(change.ring(), ring -> new ArrayList<>()).add(report);
+                ends.computeIfAbsent(change.before(), ring -> new ArrayList<>()).add(report);
+            }
         }));
         ends.remove(RingId.NONE);
     }
 
     /**
-     * Removes a short-lived initial single-node ring from a node's history, so that the node appears to start in its
+     * Removes each short-lived initial single-node ring from a node's history, so that the node appears to start in its
      * second ring.
      */
     private static List<RingChange> withoutStarts(final List<RingChange> changes) {
-        if (changes.size() < 2) {
-            return changes;
+        final List<RingChange> rest = new ArrayList<>();
+        for (final RingChange next : changes) {
+            final RingChange first = rest.isEmpty() ? next : rest.getLast();
+            if (first.before().equals(RingId.NONE)
+                    && first.members().size() == 1
+                    && next.before().equals(first.ring())
+                    && next.members().size() > 1
+                    && next.atMs() - first.atMs() <= START_MS) {
+                rest.set(rest.size() - 1, next.asStart());
+            } else {
+                rest.add(next);
+            }
         }
-        final RingChange first = changes.getFirst();
-        final RingChange second = changes.get(1);
-        if (!first.before().equals(RingId.NONE)
-                || first.members().size() > 1
-                || second.atMs() - first.atMs() > START_MS) {
-            return changes;
-        }
-        final List<RingChange> rest = new ArrayList<>(changes.subList(1, changes.size()));
-        rest.set(
-                0,
-                new RingChange(
-                        second.ring(),
-                        RingId.NONE,
-                        second.atMs(),
-                        second.tookMs(),
-                        second.members(),
-                        second.members(),
-                        Map.of(),
-                        0,
-                        0,
-                        false,
-                        ""));
         return rest;
     }
 
@@ -108,8 +103,25 @@ public final class MembershipTimeline {
     public static List<Entry> of(final Map<Integer, List<RingChange>> changes) {
         final MembershipTimeline timeline = new MembershipTimeline(changes);
         final List<Entry> entries = new ArrayList<>();
-        timeline.rings.values().forEach(reports -> entries.add(timeline.describeRing(reports)));
+        timeline.rings.forEach((ring, reports) -> {
+            if (!reports.isEmpty()) {
+                entries.add(timeline.describeRing(reports));
+            }
+            entries.addAll(timeline.crashes.getOrDefault(ring, List.of()));
+        });
         return entries;
+    }
+
+    /** Describes the last record of an engine that stopped without leaving. */
+    private static Entry describeCrash(final Report report) {
+        final RingChange last = report.change();
+        final List<String> facts = observations(last, Map.of());
+        if (ownFault(last) != null) {
+            facts.addFirst(ownFault(last));
+        }
+        final String text = NodeIdFormat.named(List.of(report.node())) + ' ' + String.join(", ", facts)
+                + (facts.isEmpty() ? "" : ", and ") + "later stopped without leaving (crash, kill or reset).";
+        return new Entry(last.before(), Instant.ofEpochMilli(last.atMs() - last.tookMs()), Set.of(report.node()), text);
     }
 
     /** Describes one ring from the perspective of the largest group that came from the same previous ring. */
@@ -277,6 +289,9 @@ public final class MembershipTimeline {
         }
         if (texts.isEmpty() && change.tokenMs() > 0) {
             texts.add(noToken);
+        }
+        if (!change.downLinks().isEmpty()) {
+            texts.add("found " + change.downLinks() + " down");
         }
         return texts;
     }

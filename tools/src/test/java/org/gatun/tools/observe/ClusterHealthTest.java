@@ -194,6 +194,18 @@ class ClusterHealthTest {
         assertTrue(lines.getLast().endsWith(text), lines::toString);
     }
 
+    @Test
+    void shouldListOnlyChangesSinceTheEngineStarted() {
+        final String history = "ring 1.4; members 1 | ring 0.0; before 1.4 | ring 1.104; members 1"
+                + " | ring 1.108; before 1.104; members 1 2; joined 2";
+        state.statistics().put(MemberReport.HISTORY.key(state.localNodeId()), CmapValue.ofString(history));
+        assertEquals(
+                List.of("1.104", "1.108"),
+                RecentChanges.recorded(state).stream()
+                        .map(RecentChanges.Change::ring)
+                        .toList());
+    }
+
     @ParameterizedTest
     @CsvSource({"NOT_EXIST,2", "LIBRARY,2", "TIMEOUT,2", "ACCESS,3", "TRY_AGAIN,3", "NO_MEMORY,3"})
     void shouldBeCriticalOnlyIfTheEngineHasFailed(final CsError error, final int exitStatus) {

@@ -134,6 +134,41 @@ final class MembershipTimelineTest {
         assertTimeline("2.5: node 2 started. Members now 2.", "1.9: node 1 started. Members now 1 2, after 0 ms.");
     }
 
+    /** Node 2 was reset while it gathered, and its clock is behind afterwards. Node 3 is not back. */
+    @Test
+    void shouldExplainResetOfAllNodes() {
+        final String lost = "; token 1000; down-links link 0 to nodes ";
+        record(
+                1,
+                FORMED,
+                "ring 1.c; before 1.8; took 1200; members 1; missing 2 3" + lost + "2 3",
+                "ring 0.0; before 1.c",
+                "ring 1.109; at 90000; members 1; joined 1",
+                "ring 1.211; before 1.109; at 91000; members 1 2; joined 2");
+        record(
+                2,
+                FORMED,
+                "ring 0.0; before 1.8; at 50700; took 700; pause 600" + lost + "1 3",
+                "ring 2.20d; at 10; members 2; joined 2",
+                "ring 1.211; before 2.20d; at 20; members 1 2; joined 1");
+        assertTimeline(
+                "1.8: nodes 1 2 started and formed a ring with node 3. Members now 1 2 3.",
+                "1.8: node 2 paused for 600 ms, received no token for 1.0 s, found link 0 to nodes 1 3 down, and later"
+                        + " stopped without leaving (crash, kill or reset).",
+                "1.c: nodes 2 3 were lost. Node 1 received no token for 1.0 s, and then no consensus from nodes 2 3."
+                        + " Node 1 found link 0 to nodes 2 3 down. Members now 1, after 2.2 s.",
+                "1.c: node 1 later stopped without leaving (crash, kill or reset).",
+                "1.211: nodes 1 2 started. Members now 1 2.");
+        assertEquals(50_000, MembershipTimeline.of(records).get(1).at().toEpochMilli());
+    }
+
+    @Test
+    void shouldReportCrashInRingThatNoHistoryStillHas() {
+        record(2, "ring 0.0; before 1.8");
+        assertTimeline("1.8: node 2 later stopped without leaving (crash, kill or reset).");
+        assertEquals(Set.of(2), lastInvolvedNodes());
+    }
+
     @Test
     void shouldIgnoreMalformedRecordsAndUnknownFields() {
         assertEquals(
@@ -142,7 +177,7 @@ final class MembershipTimelineTest {
                         .map(text -> RingChange.parse(text).isEmpty())
                         .toList());
         final String text =
-                "ring 1.c; before 1.8; at 5; took 6; members 1 4294967295; joined 4294967295; exited 3; missing 4 5; token 1000; pause 7; failed-to-receive; missing-links 1-3 2-4";
+                "ring 1.c; before 1.8; at 5; took 6; members 1 4294967295; joined 4294967295; exited 3; missing 4 5; token 1000; pause 7; failed-to-receive; missing-links 1-3 2-4; down-links link 0 to node 3";
         assertEquals(text, RingChange.parse(text + "; later more").orElseThrow().toString());
     }
 }

@@ -16,7 +16,7 @@ import org.gatun.engine.totem.RingId;
  * A membership change as observed by one member. Its text form is {@code ring 1.2c; before 1.28; members 1 2; exited 3;
  * …}, with empty fields omitted.
  *
- * @param ring the new ring
+ * @param ring the new ring, or {@link RingId#NONE} in the last record of an engine that stopped without leaving
  * @param before the member's previous ring, or {@link RingId#NONE} at startup
  * @param atMs the time by the member's own clock
  * @param tookMs the time from the first sign of the change until the new ring was installed
@@ -27,6 +27,7 @@ import org.gatun.engine.totem.RingId;
  * @param pauseMs how long this member's process was paused during the change, or 0 if it was not
  * @param failedToReceive whether this member failed to receive messages that the others received
  * @param missingLinks pairs of running nodes that could not reach each other, such as {@code 1-3 2-4}
+ * @param downLinks this member's links that were down when the change began, such as {@code link 0 to nodes 2 3}
  */
 public record RingChange(
         RingId ring,
@@ -39,7 +40,8 @@ public record RingChange(
         long tokenMs,
         long pauseMs,
         boolean failedToReceive,
-        String missingLinks) {
+        String missingLinks,
+        String downLinks) {
     /** Separator between entries in the text form of a node's history. */
     public static final String SEPARATOR = " | ";
 
@@ -84,10 +86,16 @@ public record RingChange(
                     number(fields, "token"),
                     number(fields, "pause"),
                     fields.containsKey("failed-to-receive"),
-                    fields.getOrDefault("missing-links", "")));
+                    fields.getOrDefault("missing-links", ""),
+                    fields.getOrDefault("down-links", "")));
         } catch (final IllegalArgumentException | IndexOutOfBoundsException e) {
             return Optional.empty();
         }
+    }
+
+    /** Returns this change as if the member had started in the new ring. */
+    public RingChange asStart() {
+        return new RingChange(ring, RingId.NONE, atMs, tookMs, members, members, Map.of(), 0, 0, false, "", "");
     }
 
     private static String fieldName(final DepartureCause departure) {
@@ -129,6 +137,9 @@ public record RingChange(
         }
         if (!missingLinks.isEmpty()) {
             fields.add("missing-links " + missingLinks);
+        }
+        if (!downLinks.isEmpty()) {
+            fields.add("down-links " + downLinks);
         }
         return String.join(FIELD_SEPARATOR, fields);
     }

@@ -17,7 +17,7 @@ class MembershipHistoryTest {
 
     @Test
     void shouldKeepLatestConflictsAlongsideChanges() {
-        final MembershipHistory history = new MembershipHistory();
+        final MembershipHistory history = new MembershipHistory(null);
         history.onRingFormed(new RingId(1, 4), new int[] {1}, new int[] {1}, NO_NODES, NO_NODES);
         for (int nodeId = 1; nodeId <= 10; nodeId++) {
             history.idConflict(NodeIdConflict.TWO_SENDERS, nodeId);
@@ -33,7 +33,7 @@ class MembershipHistoryTest {
 
     @Test
     void shouldBlameOnlyAPauseThatShortlyPrecedesTheGather() {
-        final MembershipHistory history = new MembershipHistory();
+        final MembershipHistory history = new MembershipHistory(null);
         for (final int tokenMs : List.of(1_000_000, 0)) {
             history.onPause(3000);
             history.onGather(GatherReason.INTERFACE_CHANGE, tokenMs);
@@ -48,7 +48,7 @@ class MembershipHistoryTest {
 
     @Test
     void shouldRecordHowEachNodeLeft() {
-        final MembershipHistory history = new MembershipHistory();
+        final MembershipHistory history = new MembershipHistory(null);
         history.onGather(GatherReason.INTERFACE_CHANGE, 1000);
         history.onRingFormed(new RingId(1, 4), new int[] {1, 2, 3, 4, -1}, new int[] {2, 3, 4, -1}, NO_NODES, NO_NODES);
         history.onGather(GatherReason.TOKEN_LOST_IN_OPERATIONAL, 1000);

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class RingEventLoggerTest {
     private final TotemParameters parameters = new TotemParametersBuilder(2).build(7);
-    private final RingEventLogger ringLog = new RingEventLogger(() -> parameters, new MembershipHistory(), () -> {});
+    private final RingEventLogger ringLog =
+            new RingEventLogger(() -> parameters, new MembershipHistory(null), () -> {});
 
     @Test
     void shouldLogMembershipWithIdAndFields() {
