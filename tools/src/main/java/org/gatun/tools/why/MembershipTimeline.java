@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.gatun.engine.service.history.DepartureCause;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.engine.totem.RingId;
@@ -101,6 +102,16 @@ public final class MembershipTimeline {
      * @param changes the recorded history of each node
      */
     public static List<Entry> of(final Map<Integer, List<RingChange>> changes) {
+        final Map<Integer, List<RingChange>> older = new LinkedHashMap<>();
+        final Map<Integer, List<RingChange>> newer = new LinkedHashMap<>();
+        changes.forEach((node, list) -> {
+            final int split = renumberedAt(list);
+            older.put(node, list.subList(0, split));
+            newer.put(node, list.subList(split, list.size()));
+        });
+        if (!newer.equals(changes)) {
+            return Stream.concat(of(older).stream(), of(newer).stream()).toList();
+        }
         final MembershipTimeline timeline = new MembershipTimeline(changes);
         final List<Entry> entries = new ArrayList<>();
         timeline.rings.forEach((ring, reports) -> {
@@ -110,6 +121,21 @@ public final class MembershipTimeline {
             entries.addAll(timeline.crashes.getOrDefault(ring, List.of()));
         });
         return entries;
+    }
+
+    /** Returns the index of the first start after which the cluster reused ring numbers, or 0 if it never did. */
+    private static int renumberedAt(final List<RingChange> changes) {
+        int start = 0;
+        long highest = 0;
+        for (int i = 0; i < changes.size(); i++) {
+            final RingChange change = changes.get(i);
+            start = change.before().equals(RingId.NONE) ? i : start;
+            if (change.members().size() > 1 && change.ring().sequence() <= highest) {
+                return start;
+            }
+            highest = Math.max(highest, change.ring().sequence());
+        }
+        return 0;
     }
 
     /** Describes the last record of an engine that stopped without leaving. */

@@ -170,6 +170,21 @@ final class MembershipTimelineTest {
     }
 
     @Test
+    void shouldKeepOrderAfterAllRingIdFilesWereDeleted() {
+        for (final int node : List.of(1, 2)) {
+            record(
+                    node,
+                    "ring 1.8; members 1 2 3; joined 1 2 3",
+                    "ring 1.c; before 1.8; members 1 2; announced 3",
+                    "ring 1.8; members 1 2; joined 1 2");
+        }
+        assertTimeline(
+                "1.8: nodes 1 2 started and formed a ring with node 3. Members now 1 2 3.",
+                "1.c: node 3 left cleanly. Members now 1 2, after 0 ms.",
+                "1.8: nodes 1 2 started. Members now 1 2.");
+    }
+
+    @Test
     void shouldIgnoreMalformedRecordsAndUnknownFields() {
         assertEquals(
                 Collections.nCopies(4, true),
