@@ -49,7 +49,7 @@ public final class SimCommand implements Callable<Integer> {
 
     @Option(
             names = "--reloads",
-            description = "With --safety, runs reloads that add, remove and reweigh nodes, with slow disks.")
+            description = "With --safety, runs reloads that add, remove, reweigh and move nodes, with slow disks.")
     private boolean reloads;
 
     @Option(

@@ -107,7 +107,7 @@ class PlainTransport extends SimTransport {
 
     private void send(final int to, final byte[] frame) {
         if (to != host.id && isConfigured(to)) {
-            host.send(0, to, frame);
+            host.send(new Datagram(0, host.id, to, frame));
         }
     }
 

@@ -259,9 +259,9 @@ public final class SimCluster {
         return fault;
     }
 
-    /** Replaces the nodelist in the files of all hosts, given the votes by node id. It requests no reload. */
-    public void setNodelist(final Map<Integer, Integer> nodelist) {
-        revision = new Revision(revision.file(), revision.key(), Map.copyOf(nodelist));
+    /** Replaces the nodelist in the files of all hosts, given the votes by node id and the subnet. It requests no reload. */
+    public void setNodelist(final Map<Integer, Integer> nodelist, final int subnet) {
+        revision = new Revision(revision.file(), revision.key(), Map.copyOf(nodelist), subnet);
     }
 
     /** Ends a fault now. */

@@ -216,8 +216,7 @@ public final class SimHost implements SimWorld.Host {
     }
 
     /** Sends a datagram of the engine. See {@link FaultyNetwork#send}. */
-    int send(final int link, final int to, final byte[] bytes) {
-        final Datagram datagram = new Datagram(link, id, to, bytes);
+    int send(final Datagram datagram) {
         return cluster.send(isGatun() ? datagram : cluster.pings.fromStandIn(datagram), nowNs());
     }
 

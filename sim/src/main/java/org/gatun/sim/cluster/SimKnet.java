@@ -6,6 +6,8 @@ import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
@@ -34,12 +36,13 @@ final class SimKnet extends SimTransport {
     private static final int RECEIVE_BUFFER_BYTES = 8 << 20;
     private static final int FIRST_PORT = 5405;
 
+    private final List<Port> ports = new ArrayList<>();
     private final KnetProtocol protocol;
 
-    private record Address(int node, int link) implements UdpEndpoint {
+    private record Address(int node, int link, int subnet) implements UdpEndpoint {
         @Override
         public InetSocketAddress address() {
-            return new InetSocketAddress(ClusterPlan.address(node, link), FIRST_PORT + link);
+            return new InetSocketAddress(ClusterPlan.address(node, link, subnet), FIRST_PORT + link);
         }
 
         @Override
@@ -50,16 +53,18 @@ final class SimKnet extends SimTransport {
 
     private final class Port implements DatagramPort {
         private final int link;
+        private final int subnet;
         /** Number of datagrams of a back-pressured batch that have already been sent. */
         private int position;
 
-        Port(final int link) {
-            this.link = link;
+        Port(final LinkSettings settings) {
+            this.link = settings.link();
+            this.subnet = ClusterPlan.subnet(settings.bindAddress());
         }
 
         @Override
         public UdpEndpoint endpoint(final InetAddress peer) {
-            return new Address(ClusterPlan.node(peer), link);
+            return new Address(ClusterPlan.node(peer), link, ClusterPlan.subnet(peer));
         }
 
         @Override
@@ -68,7 +73,8 @@ final class SimKnet extends SimTransport {
                 return SendResult.TOO_LONG;
             }
             final byte[] payload = bytes.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
-            return switch (-host.send(link, ((Address) to).node(), payload)) {
+            final Address peer = (Address) to;
+            return switch (-host.send(new Datagram(link, host.id, peer.node(), payload, subnet, peer.subnet()))) {
                 case 0 -> SendResult.SENT;
                 case LinuxAbi.ENOBUFS -> SendResult.BACK_PRESSURED;
                 case LinuxAbi.EMSGSIZE -> SendResult.TOO_LONG;
@@ -114,14 +120,15 @@ final class SimKnet extends SimTransport {
 
         @Override
         public void close() {
-            // The host owns the sockets.
+            ports.remove(this);
         }
     }
 
     private final class Network implements DatagramNetwork {
         @Override
         public DatagramPort open(final LinkSettings link) {
-            return new Port(link.link());
+            ports.add(new Port(link));
+            return ports.getLast();
         }
 
         @Override
@@ -194,6 +201,11 @@ final class SimKnet extends SimTransport {
     }
 
     @Override
+    public String addressChangeObstacle() {
+        return host.isGatun() ? protocol.addressChangeObstacle() : FIXED_ADDRESSES;
+    }
+
+    @Override
     public void tune(final TotemSettings settings) {
         protocol.tune(settings);
     }
@@ -215,7 +227,13 @@ final class SimKnet extends SimTransport {
 
     @Override
     void onDatagram(final Datagram datagram, final MemorySegment payload, final long nowNs) {
-        protocol.onDatagram(payload, 0, datagram.bytes().length, new Address(datagram.from(), datagram.link()), nowNs);
+        for (final Port port : ports) {
+            if (port.link == datagram.link() && port.subnet == datagram.toSubnet()) {
+                final Address source = new Address(datagram.from(), datagram.link(), datagram.fromSubnet());
+                protocol.onDatagram(payload, 0, datagram.bytes().length, source, nowNs);
+                return;
+            }
+        }
     }
 
     @Override

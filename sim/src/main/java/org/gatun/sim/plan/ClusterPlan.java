@@ -25,6 +25,7 @@ public final class ClusterPlan implements Cloneable {
 
     private static final List<Integer> SHORT_REKEY_INTERVALS_S = List.of(1, 3, 10, 10, 30, 30);
     private static final int KEY_CHARACTERS = 128;
+    private static final int FIRST_SUBNET = 77;
 
     /** The kind of engine that runs on a node. */
     public enum Engine {
@@ -44,13 +45,14 @@ public final class ClusterPlan implements Cloneable {
      * @param file selects link priorities, compression and the spare link
      * @param key selects key, cipher and hash
      * @param nodelist the votes by node id, or an empty map for all nodes with the plan's votes
+     * @param subnet selects the addresses of all nodes
      */
-    public record Revision(int file, int key, Map<Integer, Integer> nodelist) {
+    public record Revision(int file, int key, Map<Integer, Integer> nodelist, int subnet) {
         /** The configuration before any reload. */
         public static final Revision FIRST = new Revision(0, 0);
 
         public Revision(final int file, final int key) {
-            this(file, key, Map.of());
+            this(file, key, Map.of(), 0);
         }
     }
 
@@ -154,7 +156,17 @@ public final class ClusterPlan implements Cloneable {
     }
 
     public static InetAddress address(final int node, final int link) {
-        return InetAddress.ofLiteral("10.77." + link + '.' + node);
+        return address(node, link, 0);
+    }
+
+    /** Returns one of the addresses that a host has on a link. */
+    public static InetAddress address(final int node, final int link, final int subnet) {
+        return InetAddress.ofLiteral("10." + (FIRST_SUBNET + subnet) + '.' + link + '.' + node);
+    }
+
+    /** Returns the subnet of an {@link #address}. */
+    public static int subnet(final InetAddress address) {
+        return address.getAddress()[1] - FIRST_SUBNET;
     }
 
     /** Returns the node id for an {@link #address}. */
@@ -198,7 +210,8 @@ public final class ClusterPlan implements Cloneable {
             final int id = entry.getKey();
             lines.addAll(List.of("node {", "nodeid: " + id, "name: node" + id, "quorum_votes: " + entry.getValue()));
             for (int link = 0; link < Math.max(1, links + revision.file() % 2); link++) {
-                lines.add("ring" + link + "_addr: " + address(id, link).getHostAddress());
+                lines.add("ring" + link + "_addr: "
+                        + address(id, link, revision.subnet()).getHostAddress());
             }
             lines.add("}");
         }

@@ -13,17 +13,19 @@ import org.gatun.sim.cluster.SimCluster;
 import org.gatun.sim.cluster.SimHost;
 import org.gatun.sim.cluster.SimObserver;
 import org.gatun.sim.cluster.VoteClient;
+import org.gatun.sim.network.Datagram;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
 
 /**
- * Reloads that add, remove and reweigh nodes, while disks are slow. Removed nodes keep running until the others have
+ * Reloads that add, remove and reweigh nodes, or move all to another subnet, while disks are slow. Removed nodes keep running until the others have
  * continued without them. These rules are checked:
  *
  * <ul>
  *   <li>No node leaves that the nodelist keeps, and no two rings without a common node are ever quorate at once.
  *   <li>Adding or removing nodes costs no quorum that both nodelists allow.
+ *   <li>A move causes no view, and no datagram uses the old subnet afterwards.
  *   <li>A node counts the old votes until it has read its file, for up to the token timeout.
  *   <li>After each reload, all nodes count the configured votes.
  *   <li>Expected votes that are set when a reload has returned stay set, unless a disk is slower than the token timeout.
@@ -49,6 +51,7 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
         }
         // The simulated udpu has no nodelist.
         plan.links = random.nextInt(1, 3);
+        plan.encrypted = plan.random(19, 0).nextInt(3) == 0;
         plan.tokenMs = TOKEN_MS;
         plan.tokenGrows = false;
         plan.busy = random.nextInt(4) == 0;
@@ -83,6 +86,8 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
         private List<Integer> kept = List.of();
 
         private boolean keepsQuorum;
+        /** When a datagram last used another subnet than the configured one. */
+        private long oldSubnetNs;
 
         void play(final ReloadScenario scenario, final SimCluster simulated, final IntPredicate injects) {
             cluster = simulated;
@@ -92,8 +97,28 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
             for (int i = 0; i < scenario.faults.size(); i++) {
                 random = scenario.plan.random(17, i);
                 if (injects.test(i)) {
-                    reload(scenario.faults.get(i));
+                    final boolean moves = scenario.plan.random(18, i).nextInt(4) == 0;
+                    if (moves && cluster.hosts().stream().allMatch(SimHost::isGatun)) {
+                        move(scenario.faults.get(i));
+                    } else {
+                        reload(scenario.faults.get(i));
+                    }
                 }
+            }
+        }
+
+        private void move(final Fault slowDisk) {
+            kept = List.copyOf(nodelist.keySet());
+            keepsQuorum = true;
+            final long installedNs = cluster.lastInstallNs();
+            cluster.setNodelist(nodelist, cluster.revision().subnet() + 1);
+            cluster.begin(slowDisk.during(cluster.nowMs(), cluster.nowMs() + slowDisk.level()));
+            cluster.host(Collections.min(kept)).clients.requestReload();
+            cluster.run(slowDisk.level() + TOKEN_MS);
+            final long movedNs = cluster.nowNs();
+            awaitVotes(sum(nodelist));
+            if (cluster.lastInstallNs() != installedNs || oldSubnetNs > movedNs) {
+                throw new AssertionError("the move has caused a view, or is incomplete");
             }
         }
 
@@ -103,7 +128,7 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
             nodelist = reweighs ? reweigh(before) : resize(before);
             kept = before.keySet().stream().filter(nodelist::containsKey).toList();
             keepsQuorum = !reweighs && 2 * kept.stream().mapToInt(before::get).sum() > sum(nodelist);
-            cluster.setNodelist(nodelist);
+            cluster.setNodelist(nodelist, cluster.revision().subnet());
             final long endMs = cluster.nowMs() + slowDisk.level();
             cluster.begin(slowDisk.during(cluster.nowMs(), endMs));
             final boolean setsVotes = reweighs
@@ -177,6 +202,14 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
             final VoteClient.Tally tally = new VoteClient(host).tally();
             if (!tally.equals(new VoteClient.Tally(expected, expected, sum(votes), expected / 2 + 1))) {
                 throw new AssertionError("node " + host.id + " counts " + tally + " for the nodelist " + votes);
+            }
+        }
+
+        @Override
+        public void sent(final long nowNs, final Datagram datagram, final long arrivalNs) {
+            final int subnet = cluster.revision().subnet();
+            if (datagram.fromSubnet() != subnet || datagram.toSubnet() != subnet) {
+                oldSubnetNs = nowNs;
             }
         }
 

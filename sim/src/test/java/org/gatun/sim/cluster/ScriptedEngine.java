@@ -105,7 +105,7 @@ final class ScriptedEngine extends SimEngine {
             final byte[] bytes = record(0, segment.asSlice(offset, length));
             for (final ScriptedNode to : script.nodes) {
                 if (to != node) {
-                    host.send(0, to.id, bytes);
+                    host.send(new Datagram(0, host.id, to.id, bytes));
                 }
             }
         }
@@ -116,7 +116,7 @@ final class ScriptedEngine extends SimEngine {
                 if (new Frame().wrap(segment, offset, length).type() == TotemHeader.ORF_TOKEN) {
                     node.lastTokenSeqSent = new TotemFrame(segment.asSlice(offset, length)).tokenSeq();
                 }
-                host.send(0, to, record(to, segment.asSlice(offset, length)));
+                host.send(new Datagram(0, host.id, to, record(to, segment.asSlice(offset, length))));
             }
         }
 
