@@ -108,6 +108,11 @@ public interface RingTransport extends TotemTransport, TransportControl, AutoClo
         return "";
     }
 
+    /** Returns {@code stats.engine.send_failures}: where this host has recently been unable to send, and why. */
+    default String sendFailures() {
+        return "";
+    }
+
     /** Returns {@code stats.engine.tx_dropped}: datagrams that the kernel or libknet's queue rejected. */
     long txDropped();
 

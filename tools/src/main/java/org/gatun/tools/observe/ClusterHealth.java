@@ -115,6 +115,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
         final LinkMatrix matrix = new LinkMatrix(state);
         final Assessment assessment = new Assessment(state, matrix, new ArrayList<>());
         assessment.checkVoters();
+        assessment.checkSending();
         assessment.checkQuorum();
         assessment.checkLinks(LinkReport.State.DOWN);
         assessment.checkLinks(LinkReport.State.DEGRADED);
@@ -153,6 +154,16 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
                         "votes-missing",
                         "only " + votes.totalVotes() + " of " + votes.highestExpected()
                                 + " expected votes are present");
+            }
+        }
+
+        /** Explains missing nodes and failed links by this host's send failures, which outlast their repair. */
+        void checkSending() {
+            final String failures = Objects.toString(state.statistics().get("stats.engine.send_failures"), "");
+            final Predicate<Integer> isAffected = id -> !state.members().contains(id)
+                    || state.peerLinks(id).stream().anyMatch(link -> !link.isConnected());
+            if (!failures.isEmpty() && state.nodes().keySet().stream().anyMatch(isAffected)) {
+                add(Severity.WARNING, "cannot-send", "this host cannot send to " + failures);
             }
         }
 

@@ -141,6 +141,18 @@ class ClusterHealthTest {
     }
 
     @Test
+    void shouldNameSendFailuresWhileALinkIsDownOrANodeIsMissing() {
+        state.statistics().put("stats.engine.send_failures", CmapValue.ofString("10.0.1.2: cause"));
+        final String warning = "WARNING: this host cannot send to 10.0.1.2: cause";
+        assertProblems(0);
+        set("knet.node2.link1.connected", 0);
+        assertProblems(1, warning, "WARNING: link 1 is DOWN between n1 (1) and n2 (2)");
+        set("knet.node2.link1.connected", 1);
+        state.members().remove(2);
+        assertProblems(1, "WARNING: the ring is missing n2 (2)", warning);
+    }
+
+    @Test
     void shouldNameRejectedPacketsOnlyIfTheyExplainAProblem() {
         state.statistics()
                 .put(

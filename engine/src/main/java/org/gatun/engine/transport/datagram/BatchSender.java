@@ -34,6 +34,7 @@ public final class BatchSender {
      */
     private static final int SEGMENTATION_RETRY_MESSAGES = 4096;
 
+    private final SendFailureDetector detector;
     private final SegmentView vector;
     private final SegmentView iovecs;
     private final SegmentView controls;
@@ -56,7 +57,8 @@ public final class BatchSender {
     private int continuousFailures;
 
     /** Creates a sender whose native buffers come from the given allocator. */
-    public BatchSender(final SegmentAllocator allocator) {
+    public BatchSender(final SegmentAllocator allocator, final SendFailureDetector detector) {
+        this.detector = detector;
         this.vector = new SegmentView(allocator.allocate((long) MESSAGES * LinuxAbi.SIZEOF_MMSGHDR, 64));
         this.iovecs = new SegmentView(allocator.allocate((long) CAPACITY * LinuxAbi.SIZEOF_IOVEC, 64));
         this.controls = new SegmentView(allocator.allocate((long) CAPACITY * CONTROL_SPACE, 8));
@@ -200,9 +202,12 @@ public final class BatchSender {
                 if (isBroadcast(next)) {
                     continuousFailures = 0;
                 }
-                next += sent;
+                for (int i = 0; i < sent; i++) {
+                    detector.onResult(messageTargets[next++], sent);
+                }
                 retries = 0;
             } else if (mayWait && UdpSockets.resultOf(sent) == SendResult.BACK_PRESSURED) {
+                detector.onResult(messageTargets[next], sent);
                 retries = 0;
                 return false;
             } else if (sent != -LinuxAbi.EINTR && retries < (UdpSockets.drainErrors(fd) ? UdpSockets.ERRORS_MAX : 1)) {
@@ -215,6 +220,7 @@ public final class BatchSender {
                         && (sent == -LinuxAbi.EINVAL || sent == -LinuxAbi.EIO || sent == -LinuxAbi.EMSGSIZE)) {
                     sendOneByOne(fd, next);
                 } else {
+                    detector.onResult(messageTargets[next], sent);
                     recordFailure(next, -sent);
                 }
                 next++;

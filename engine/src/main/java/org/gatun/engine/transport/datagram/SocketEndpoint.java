@@ -15,6 +15,11 @@ import org.gatun.natives.memory.SegmentView;
 public final class SocketEndpoint implements UdpEndpoint {
 
     public final MemorySegment segment;
+    /** The datagrams refused since the last one that was sent; see {@link SendFailureDetector}. */
+    long refusals;
+
+    long refusedSinceNs;
+    long quietUntilNs = Long.MIN_VALUE;
     private final SegmentView view;
     private final int length;
     private boolean ipv6;

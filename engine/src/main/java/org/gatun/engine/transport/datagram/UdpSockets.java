@@ -95,6 +95,11 @@ public final class UdpSockets {
         setDscp(fd, ipv6, dscp);
         setPriority(fd);
         Sockets.setsockopt(fd, LinuxAbi.IPPROTO_UDP, LinuxAbi.UDP_GRO, 1);
+        enableErrors(fd, ipv6);
+    }
+
+    /** Makes sends fail when the interface queue is full, and queues network errors for {@link #drainErrors}. */
+    public static void enableErrors(final int fd, final boolean ipv6) {
         setIpOption(fd, ipv6, ipv6 ? LinuxAbi.IPV6_RECVERR : LinuxAbi.IP_RECVERR, 1);
     }
 

@@ -115,6 +115,7 @@ final class MulticastTransport extends SocketTransport {
             UdpSockets.enable(fd, LinuxAbi.SO_REUSEADDR);
         }
         UdpSockets.setPriority(tokenFd);
+        UdpSockets.enableErrors(sendFd, ipv6);
         UdpSockets.bind(multicastFd, groupAddress, link.port(), local.index());
         if (link.broadcast()) {
             UdpSockets.enable(multicastFd, LinuxAbi.SO_BROADCAST);

@@ -22,6 +22,7 @@ import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.datagram.BatchSender;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
+import org.gatun.engine.transport.datagram.SendFailureDetector;
 import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.udp.MemberTable.Member;
@@ -68,7 +69,8 @@ public abstract class SocketTransport implements RingTransport {
 
     final Arena arena = Arena.ofShared();
     final MemberTable members = new MemberTable();
-    final BatchSender sender = new BatchSender(arena);
+    private final SendFailureDetector sendFailures = new SendFailureDetector(System::nanoTime);
+    final BatchSender sender = new BatchSender(arena, sendFailures);
     private final DatagramBatch queued = new DatagramBatch(_ -> {});
     private final RejectedSources rejectedSources = new RejectedSources();
     private final RateLimiter warningLimit = new RateLimiter(BIND_RETRIES, WARNING_INTERVAL_NS);
@@ -210,6 +212,11 @@ public abstract class SocketTransport implements RingTransport {
         if (isConfigured(nodeId)) {
             rejectedSources.record(nodeId, RejectedSources.Reason.UNLISTED_ADDRESS, batch.source(), nowNs);
         }
+    }
+
+    @Override
+    public final String sendFailures() {
+        return sendFailures.describe();
     }
 
     @Override

@@ -115,6 +115,11 @@ public final class KnetTransport extends KnetProtocol implements RingTransport {
     }
 
     @Override
+    public String sendFailures() {
+        return network.sendFailures.describe();
+    }
+
+    @Override
     public long nextDeadlineNs() {
         return Math.min(super.nextDeadlineNs(), network.nextDeadlineNs());
     }

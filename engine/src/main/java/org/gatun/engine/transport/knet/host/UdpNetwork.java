@@ -5,6 +5,7 @@ import java.util.Arrays;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
+import org.gatun.engine.transport.datagram.SendFailureDetector;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
@@ -18,6 +19,7 @@ final class UdpNetwork implements DatagramNetwork {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final long BIND_RETRY_NS = 1_000_000_000L;
 
+    final SendFailureDetector sendFailures = new SendFailureDetector(System::nanoTime);
     private final Arena arena;
     private final ReceiveBatch receiving;
     /** The UDP ports, including closed ones, which are reused. */
@@ -59,7 +61,7 @@ final class UdpNetwork implements DatagramNetwork {
         }
         if (index == ports.length) {
             ports = Arrays.copyOf(ports, index + 1);
-            ports[index] = new UdpPort(arena);
+            ports[index] = new UdpPort(arena, sendFailures);
         }
         ports[index].configure(link);
         ports[index].setInterface(interfaces[link.link()]);

@@ -10,6 +10,7 @@ import org.gatun.engine.transport.DatagramBatch;
 import org.gatun.engine.transport.SendResult;
 import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.datagram.BatchSender;
+import org.gatun.engine.transport.datagram.SendFailureDetector;
 import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.port.DatagramPort;
@@ -31,6 +32,7 @@ final class UdpPort implements DatagramPort {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
     private final BatchSender sending;
+    private final SendFailureDetector detector;
     /** The link's settings, or {@code null} after {@link #close}. */
     private LinkSettings link;
 
@@ -38,8 +40,9 @@ final class UdpPort implements DatagramPort {
     private int interfaceIndex;
     private boolean failureLogged;
 
-    UdpPort(final Arena arena) {
-        this.sending = new BatchSender(arena);
+    UdpPort(final Arena arena, final SendFailureDetector detector) {
+        this.sending = new BatchSender(arena, detector);
+        this.detector = detector;
     }
 
     boolean isClosed() {
@@ -135,7 +138,9 @@ final class UdpPort implements DatagramPort {
     private SendResult sendOnce(final UdpEndpoint to, final MemorySegment bytes, final int length) {
         final MemorySegment name = ((SocketEndpoint) to).segment;
         final int flags = LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL;
-        return UdpSockets.resultOf(Sockets.sendto(fd, bytes, 0, length, flags, name, (int) name.byteSize()));
+        final long result = Sockets.sendto(fd, bytes, 0, length, flags, name, (int) name.byteSize());
+        detector.onResult((SocketEndpoint) to, result);
+        return UdpSockets.resultOf(result);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.lang.foreign.Arena;
 import java.net.InetAddress;
 import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.transport.datagram.SendFailureDetector;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Sockets;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +18,7 @@ class UdpPortTest {
     void shouldMarkPacketsAsLibknetDoes(final int dscp, final int tos) {
         final LinkSettings settings = new LinkSettings(
                 0, InetAddress.ofLiteral("127.0.0.1"), null, false, 0, 0, 1, false, 500, 1000, 2048, 2, dscp);
-        final UdpPort socket = new UdpPort(Arena.ofAuto());
+        final UdpPort socket = new UdpPort(Arena.ofAuto(), new SendFailureDetector(System::nanoTime));
         socket.configure(settings);
         socket.bind(-1, 0);
         try {
