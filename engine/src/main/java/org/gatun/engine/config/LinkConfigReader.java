@@ -35,11 +35,19 @@ record LinkConfigReader(
     /** Returns the numbers of the links defined by an interface section or a node address, in ascending order. */
     List<Integer> configured(final List<NodeEntry> nodes) throws ConfigurationException {
         final Set<Integer> sections = new HashSet<>();
+        final boolean hasAddresses = nodes.stream()
+                .anyMatch(node -> IntStream.range(0, NodelistReader.LINKS_MAX).anyMatch(node::isOnLink));
         for (final String key : file.keys().list(PREFIX)) {
             final int dot = key.indexOf('.', PREFIX.length());
             final int link = dot < 0 ? -1 : DecimalParser.index(key.substring(PREFIX.length(), dot));
             if (link >= NodelistReader.LINKS_MAX) {
                 throw file.invalid(key, "the highest link number is " + (NodelistReader.LINKS_MAX - 1));
+            }
+            if (link >= 0 && hasAddresses && nodes.stream().noneMatch(node -> node.isOnLink(link))) {
+                throw file.invalid(
+                        key,
+                        "is in a leftover interface section: no node has a ring" + link
+                                + "_addr. Remove the section, or give every node that address");
             }
             sections.add(link);
         }

@@ -179,7 +179,7 @@ class TotemConfigReaderTest {
         transport: udpu/interface {/ttl: 2/}        | :5: totem.interface.0.ttl: | udp
         transport: udpu/interface {/knet_link_priority: 2/} | :5: totem.interface.0.knet_link_priority: | knet
         transport: udpu/interface {/linknumber: 8/ttl: 2/} | :6: totem.interface.8.ttl: | highest link number is 7
-        transport: udpu/interface {/linknumber: 1/mcastport: 9/} | nodelist.node.0.name: | every node needs a name
+        transport: udpu/interface {/linknumber: 1/mcastport: 9/} | totem.interface.1.mcastport: | leftover interface section
         transport: udpu/crypto_cipher: aes256       | :4: totem.crypto_cipher: | crypto_hash
         transport: knet/crypto_hash: sha256/keyfile: nonexistent | totem.keyfile: | No such file
         transport: knet/crypto_hash: sha256/key: abc | :5: totem.key: | has 3
@@ -226,6 +226,27 @@ class TotemConfigReaderTest {
                 ConfigurationException.class,
                 () -> reader(totem, nodes(first, second)).read());
         assertTrue(e.getMessage().contains(problem), e.getMessage());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "knet, 0, bindnetaddr: 10.0.0.0, 5",
+        "knet, 1, knet_link_priority: 2, 0",
+        "udpu, 1, mcastport: 5407, 0",
+        "udp, 1, bindnetaddr: 10.0.0.0, 0"
+    })
+    void shouldNameLeftoverInterfaceSection(final String transport, final int link, final String key, final int used) {
+        final String totem = "transport: " + transport + "/interface {/linknumber: " + link + '/' + key + "/}";
+        final String address = "/ring" + used + "_addr: 127.0.0.";
+        final ConfigurationException e = assertThrows(
+                ConfigurationException.class,
+                () -> reader(totem, nodes("nodeid: 1" + address + 1, "nodeid: 2" + address + 2))
+                        .read());
+        assertTrue(
+                e.getMessage()
+                        .matches(".*:6: totem.interface." + link + ".\\w+: is in a leftover interface section: no node "
+                                + "has a ring" + link + "_addr.*"),
+                e.getMessage());
     }
 
     @Test
