@@ -32,6 +32,7 @@ public abstract sealed class ServiceClient implements AutoCloseable permits Cfg,
 
     private final MemorySegment responseBuffer;
     private final MessageReader event = new MessageReader();
+    private Runnable responseListener = () -> {};
 
     /** Connects to a service; see {@link IpcClient#connect}. The capacities are in bytes. */
     ServiceClient(
@@ -67,7 +68,19 @@ public abstract sealed class ServiceClient implements AutoCloseable permits Cfg,
 
     /** Sends the request with its header as written, followed by a body; see {@link IpcClient#call}. */
     final int exchange(final int length, final MemorySegment body, final long offset, final int bodyLength) {
-        return client.call(request, length, body, offset, bodyLength, responseBuffer);
+        final int rc = client.call(request, length, body, offset, bodyLength, responseBuffer);
+        if (rc >= 0) {
+            responseListener.run();
+        }
+        return rc;
+    }
+
+    /**
+     * Sets what the requesting thread runs after each response. A call such as {@link Cmap#keys} makes many requests,
+     * so another thread needs this to tell a slow engine from a hung one.
+     */
+    public final void setResponseListener(final Runnable listener) {
+        responseListener = Objects.requireNonNull(listener);
     }
 
     /** Returns the error code of an {@link #exchange}. */

@@ -69,9 +69,10 @@ public final class MetricsServer implements AutoCloseable {
     private String lastLogged = "";
 
     static {
-        // Timeouts for receiving a request and sending a response, in seconds.
+        // Timeouts for receiving a request and sending a response, in seconds. The second includes reading a slow
+        // engine.
         System.setProperty("sun.net.httpserver.maxReqTime", "10");
-        System.setProperty("sun.net.httpserver.maxRspTime", "10");
+        System.setProperty("sun.net.httpserver.maxRspTime", "600");
         // A connection that has sent nothing needs neither a thread nor buffers.
         System.setProperty("jdk.httpserver.maxConnections", "4096");
         // Limit request headers, so that those of all requests in progress fit into the heap.

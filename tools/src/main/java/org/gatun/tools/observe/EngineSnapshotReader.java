@@ -24,6 +24,7 @@ import org.gatun.client.CsException;
 import org.gatun.client.Quorum;
 import org.gatun.client.QuorumListener;
 import org.gatun.client.QuorumModel;
+import org.gatun.client.ServiceClient;
 import org.gatun.client.Tracking;
 import org.gatun.client.VoteQuorum;
 import org.gatun.client.VoteQuorumInfo;
@@ -196,27 +197,28 @@ public final class EngineSnapshotReader implements AutoCloseable {
 
         void open() throws CsException {
             settings = Cmap.open(endpoint, CmapMap.ICMAP);
-            onOpened(settings::close);
+            onOpened(settings);
             statistics = Cmap.open(endpoint, CmapMap.STATS);
-            onOpened(statistics::close);
+            onOpened(statistics);
             if (extra != Extra.ALL_KEYS) {
                 quorum = Quorum.open(endpoint, QuorumModel.V1, this);
-                onOpened(quorum::close);
+                onOpened(quorum);
             }
             final String provider =
                     settings.find("quorum.provider").map(CmapValue::toString).orElse("");
             if (QuorumSettings.VOTEQUORUM.equals(provider)) {
                 votes = VoteQuorum.open(endpoint, new VoteQuorumListener() {});
-                onOpened(votes::close);
+                onOpened(votes);
             }
             if (extra == Extra.CLUSTER) {
                 groups = Cpg.open(endpoint, (node, pid, message, offset, length) -> {}, false);
-                onOpened(groups::close);
+                onOpened(groups);
             }
         }
 
-        private void onOpened(final Runnable closer) {
-            closers.add(closer);
+        private void onOpened(final ServiceClient client) {
+            closers.add(client::close);
+            client.setResponseListener(responses::onResponse);
             responses.onResponse();
         }
 
@@ -247,7 +249,6 @@ public final class EngineSnapshotReader implements AutoCloseable {
                             throw e;
                         }
                     }
-                    responses.onResponse();
                 }
                 local = votes.info(0).nodeId();
             }
@@ -276,8 +277,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
                     earlier.values().stream().anyMatch(text -> !text.toString().isEmpty());
             earlier.clear();
             if (hasLinks) {
-                MemberReports.collect(
-                                settings, statistics, MemberReport.LINKS, nodes, LINKS_TIMEOUT, responses::onResponse)
+                MemberReports.collect(settings, statistics, MemberReport.LINKS, nodes, LINKS_TIMEOUT)
                         .forEach((id, report) -> stats.put(MemberReport.LINKS.key(id), report));
             }
         }
@@ -300,7 +300,6 @@ public final class EngineSnapshotReader implements AutoCloseable {
                 for (final String key : map.keys(prefix)) {
                     // The key may have disappeared because its client disconnected.
                     map.find(key).ifPresent(value -> copy.put(key, value));
-                    responses.onResponse();
                 }
             }
             return copy;

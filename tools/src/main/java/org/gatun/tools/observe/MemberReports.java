@@ -24,15 +24,13 @@ public final class MemberReports {
      * Returns the reports by node id, as soon as all members have replied. C corosync never replies.
      *
      * @param timeout how long to wait for the replies
-     * @param onResponse runs whenever the local engine has responded
      */
     public static SortedMap<Integer, CmapValue> collect(
             final Cmap config,
             final Cmap statistics,
             final MemberReport kind,
             final Set<Integer> members,
-            final Duration timeout,
-            final Runnable onResponse)
+            final Duration timeout)
             throws CsException {
         // Keep each report as it arrives, because another client's query makes the engine discard it.
         final SortedMap<Integer, CmapValue> reports = new TreeMap<>(Integer::compareUnsigned);
@@ -47,7 +45,6 @@ public final class MemberReports {
                 for (final int member : members) {
                     if (!reports.containsKey(member)) {
                         statistics.find(kind.key(member)).ifPresent(report -> reports.put(member, report));
-                        onResponse.run();
                     }
                 }
             }

@@ -43,7 +43,7 @@ public record MemberHistories(
             }
             final SortedMap<Integer, List<RingChange>> changes = new TreeMap<>(Integer::compareUnsigned);
             final SortedMap<Integer, List<NodeIdConflictRecord>> conflicts = new TreeMap<>(Integer::compareUnsigned);
-            MemberReports.collect(config, statistics, MemberReport.HISTORY, members, TIMEOUT, () -> {})
+            MemberReports.collect(config, statistics, MemberReport.HISTORY, members, TIMEOUT)
                     .forEach((member, text) -> {
                         changes.put(member, RingChange.parseAll(text.toString()));
                         conflicts.put(member, NodeIdConflictRecord.parseAll(text.toString()));

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import org.gatun.client.CmapType;
 import org.gatun.client.CsException;
 import org.gatun.ipc.IpcException;
@@ -51,6 +52,9 @@ final class EngineSnapshotReaderTest {
     private final Set<String> usedServices = ConcurrentHashMap.newKeySet();
     private final Set<String> listedPrefixes = ConcurrentHashMap.newKeySet();
     private volatile boolean isDone;
+    private Duration timeout = Duration.ofSeconds(20);
+    /** How many more times an iteration repeats a key, each after a delay. */
+    private int slowResponses;
 
     @ParameterizedTest
     @EnumSource(names = {"NONE", "ALL_KEYS"})
@@ -68,6 +72,17 @@ final class EngineSnapshotReaderTest {
         assertFalse(listedPrefixes.contains("stats.ipcs.service"));
     }
 
+    @Test
+    void shouldWaitForAnIterationThatTakesLongerThanTheTimeout() throws Exception {
+        // Load the engine's classes first.
+        read(EngineSnapshotReader.Extra.ALL_KEYS);
+        isDone = false;
+        timeout = Duration.ofMillis(700);
+        slowResponses = 75;
+        assertEquals(Set.of(1, 2), read(EngineSnapshotReader.Extra.ALL_KEYS).members());
+        assertEquals(0, slowResponses);
+    }
+
     private EngineState read(final EngineSnapshotReader.Extra extra)
             throws IpcException, CsException, InterruptedException {
         final int epollFd = Epoll.epollCreate1(LinuxAbi.EPOLL_CLOEXEC);
@@ -78,7 +93,7 @@ final class EngineSnapshotReaderTest {
         server.open("quorum", new FakeService("quorum", QuorumMessages.RESULT_RESPONSE_LENGTH));
         server.open("votequorum", new FakeService("votequorum", VoteQuorumMessages.INFO_LENGTH));
         final Thread engine = Thread.ofPlatform().start(() -> serve(server, epollFd));
-        try (EngineSnapshotReader reader = new EngineSnapshotReader(endpoint, Duration.ofSeconds(20), extra)) {
+        try (EngineSnapshotReader reader = new EngineSnapshotReader(endpoint, timeout, extra)) {
             return reader.read();
         } finally {
             isDone = true;
@@ -136,6 +151,11 @@ final class EngineSnapshotReaderTest {
             } else if (id == CmapMessages.ITERATION_NEXT) {
                 if (iteration.isEmpty()) {
                     return CsError.NO_SECTIONS;
+                }
+                if (slowResponses > 0) {
+                    slowResponses--;
+                    iteration.addFirst(iteration.getFirst());
+                    LockSupport.parkNanos(20_000_000);
                 }
                 Marshal.putName(reply, CmapMessages.NEXT_KEY, iteration.remove());
             } else if (id == CmapMessages.GET) {
