@@ -2,9 +2,11 @@ package org.gatun.tools.observe;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
+import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.transport.LinkReport;
@@ -132,8 +135,13 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
 
     private record Assessment(EngineState state, LinkMatrix matrix, List<Problem> problems) {
         void checkVoters() {
+            final ConfigMap keys = state.keys();
+            final Map<Integer, Long> configured = new HashMap<>();
+            for (final String node : QuorumSettings.nodePrefixes(keys)) {
+                configured.put((int) keys.getU32(node + "nodeid", 0), keys.getU32(node + "quorum_votes", 1));
+            }
             final List<Integer> missing = state.nodes().keySet().stream()
-                    .filter(id -> !state.members().contains(id))
+                    .filter(id -> !state.members().contains(id) && configured.getOrDefault(id, 1L) != 0)
                     .toList();
             warn("node-missing", "the ring is missing ", missing);
             final List<Integer> unregistered = membersWith(info -> !info.has(Flag.QDEVICE_REGISTERED));
@@ -147,13 +155,36 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
                                 && !(info.has(Flag.QDEVICE_ALIVE) && info.has(Flag.QDEVICE_CAST_VOTE))));
             }
             final VoteQuorumInfo votes = state.votes().get(state.localNodeId());
+            if (votes != null) {
+                final long listed = configured.values().stream().reduce(0L, Long::sum);
+                checkExpectedVotes(votes, QuorumSettings.of(keys), listed + votes.qdeviceVotes());
+            }
             // The expected votes may include nodes that the nodelist does not identify.
             if (problems.isEmpty() && votes != null && votes.totalVotes() < votes.highestExpected()) {
                 add(
                         Severity.WARNING,
                         "votes-missing",
                         "only " + votes.totalVotes() + " of " + votes.highestExpected()
-                                + " expected votes are present");
+                                + " expected votes are present. Start the nodes that have the others, or correct "
+                                + "quorum.expected_votes and run corosync-cfgtool -R");
+            }
+        }
+
+        /** The engine itself raises the expected votes to those present, and tracks or lowers them on request. */
+        private void checkExpectedVotes(final VoteQuorumInfo votes, final QuorumSettings settings, final long listed) {
+            if (settings.votes() == null || settings.expectedVotesTracking()) {
+                return;
+            }
+            final int expected = votes.highestExpected();
+            final int configured = settings.votes().expected();
+            final boolean isLower = expected < configured && !settings.lastManStanding();
+            if (isLower || expected > Math.max(listed, Math.max(configured, votes.totalVotes()))) {
+                add(
+                        Severity.WARNING,
+                        "expected-votes-forced",
+                        "the expected votes are forced to " + expected + ", but the configuration gives " + configured
+                                + (isLower ? ": two partitions can both be quorate" : ": quorum is lost sooner")
+                                + ". To restore them, run corosync-cfgtool -R");
             }
         }
 

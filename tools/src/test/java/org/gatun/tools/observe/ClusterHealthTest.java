@@ -124,8 +124,67 @@ class ClusterHealthTest {
 
     @Test
     void shouldReportMissingVotesThatNoNodeExplains() {
-        state.votes().put(1, new VoteQuorumInfo(1, 1, 1, 17, 17, NODES, 9, 0, 0, ""));
-        assertProblems(1, "WARNING: only 16 of 17 expected votes are present");
+        state.settings().put("quorum.expected_votes", CmapValue.ofU32(17));
+        votes(17, NODES, 0);
+        assertProblems(
+                1,
+                "WARNING: only 16 of 17 expected votes are present. Start the nodes that have the others, or correct "
+                        + "quorum.expected_votes and run corosync-cfgtool -R");
+    }
+
+    private void votes(final int expected, final int total, final int device) {
+        state.votes().put(1, new VoteQuorumInfo(1, 1, 1, expected, expected, total, expected / 2 + 1, 0, device, ""));
+    }
+
+    private List<String> ids() {
+        return ClusterHealth.of(state).problems().stream()
+                .map(ClusterHealth.Problem::id)
+                .toList();
+    }
+
+    @Test
+    void shouldNotMissANodeWithoutVotes() {
+        state.settings().put("nodelist.node.2.quorum_votes", CmapValue.ofU32(0));
+        state.members().remove(2);
+        set("knet.node2.link0.connected", 0);
+        set("knet.node2.link1.connected", 0);
+        votes(15, 15, 0);
+        assertProblems(0);
+        state.members().remove(3);
+        assertProblems(1, "WARNING: the ring is missing n3 (3)");
+    }
+
+    @Test
+    void shouldReportForcedExpectedVotes() {
+        votes(17, NODES, 0);
+        assertProblems(
+                1,
+                "WARNING: the expected votes are forced to 17, but the configuration gives 16: quorum is lost sooner. "
+                        + "To restore them, run corosync-cfgtool -R");
+        state.members().remove(2);
+        votes(15, 15, 0);
+        assertProblems(
+                1,
+                "WARNING: the ring is missing n2 (2)",
+                "WARNING: the expected votes are forced to 15, but the configuration gives 16: two partitions can both "
+                        + "be quorate. To restore them, run corosync-cfgtool -R");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"last_man_standing, 15", "allow_downscale, 15", "expected_votes_tracking, 17"})
+    void shouldAcceptExpectedVotesThatAnOptionHasChanged(final String option, final int expected) {
+        state.settings().put("quorum." + option, CmapValue.ofU8(1));
+        state.members().remove(2);
+        votes(expected, 15, 0);
+        assertEquals(List.of("node-missing"), ids());
+    }
+
+    @Test
+    void shouldAcceptExpectedVotesThatTheDeviceHasRaised() {
+        state.settings().put("quorum.device.model", CmapValue.ofString("net"));
+        state.settings().put("quorum.device.votes", CmapValue.ofU32(1));
+        votes(17, NODES, 1);
+        assertEquals(List.of("qdevice-unregistered"), ids());
     }
 
     @Test
