@@ -1,6 +1,7 @@
 package org.gatun.test.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -62,6 +63,9 @@ class AdviseTest {
             cluster.engine(2).pause();
             cluster.awaitRing(List.of(1), Cluster.FORMATION);
             final long pauseMs = Duration.ofNanos(System.nanoTime() - startNs).toMillis();
+            final String alone = advise(cluster.engine(1));
+            assertTrue(alone.matches("(?s).*No proposal, because the measurement did not cover \\S+ \\(2\\).*"), alone);
+            assertFalse(alone.contains("token:"), alone);
             cluster.engine(2).resume();
             cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
             final String output = advise(cluster.engine(1));

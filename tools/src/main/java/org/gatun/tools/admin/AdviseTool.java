@@ -2,6 +2,7 @@ package org.gatun.tools.admin;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.gatun.client.CsException;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.tools.check.HostPlatform;
@@ -12,6 +13,7 @@ import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.Json;
+import org.gatun.tools.text.TerminalText;
 import org.gatun.tools.why.MemberHistories;
 import picocli.CommandLine.Command;
 
@@ -23,7 +25,7 @@ import picocli.CommandLine.Command;
                     + "exclude a failed node. Changes nothing.",
             "Includes the pauses that Gatun members have recorded with membership changes. Shorter pauses on other nodes "
                     + "are detected only during the measurement, so run it while they are under load.",
-            "Proposes no timeout that is too long for the watchdog of sbd or of Proxmox VE HA."
+            "Proposes nothing while a node is missing, and no timeout that is too long for the watchdog of sbd or of Proxmox VE HA."
         })
 public final class AdviseTool extends AdminTool {
     private static final int MAX_SECONDS = 7 * 24 * 3600;
@@ -35,6 +37,8 @@ public final class AdviseTool extends AdminTool {
     private double localPauseMs;
     private long recordedPauseMs;
     private long lostTokens;
+    /** The configured nodes that were missing at the start or the end of the measurement. */
+    private List<Integer> unseen;
 
     @Override
     void declareOptions(final OptionTable options) {
@@ -57,9 +61,13 @@ public final class AdviseTool extends AdminTool {
         if (!isJson) {
             output().line("Measuring for " + seconds + " s ...").flush();
         }
-        readEngine();
+        final EngineState atStart = readEngine();
         rotations = RingLatencyProbe.measure(endpoint(), seconds);
         final EngineState engine = findEngine().orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
+        unseen = engine.nodes().keySet().stream()
+                .filter(id ->
+                        !atStart.members().contains(id) || !engine.members().contains(id))
+                .toList();
         localPauseMs = longestPauseMs(engine);
         lostTokens = (long) engine.number("stats.srp.operational_token_lost");
         recordedPauseMs = MemberHistories.collect(endpoint(), engine.members()).stream()
@@ -110,6 +118,12 @@ public final class AdviseTool extends AdminTool {
         output().line("Current:   " + advice.before());
         advice.watchdog().ifPresent(limit -> output().line("Watchdog:  " + limit.description()));
         advice.warnings().forEach(warning -> output().line("Warning:   " + warning));
+        if (!unseen.isEmpty()) {
+            output().line("No proposal, because the measurement did not cover "
+                    + TerminalText.someOf(unseen.stream().map(engine::label).toList())
+                    + ". Measure again when all nodes are in the ring.");
+            return;
+        }
         if (advice.after().equals(advice.before())) {
             output().line(
                             advice.warnings().isEmpty()
@@ -154,7 +168,8 @@ public final class AdviseTool extends AdminTool {
         return new Json()
                 .put("measured", measured)
                 .put("in_force", inForce)
-                .put("proposed", proposed)
+                .put("unseen_nodes", unseen)
+                .put("proposed", Optional.of(proposed).filter(_ -> unseen.isEmpty()))
                 .put("watchdog", advice.watchdog().map(WatchdogLimit::description))
                 .put("warnings", advice.warnings());
     }
