@@ -71,6 +71,8 @@ public enum TestPrerequisite {
                     && isInstalled("dbus-daemon")),
     CHROMIUM("Chromium (package chromium)", () -> isInstalled("chromium")),
     PROMETHEUS("Prometheus (package prometheus)", () -> isInstalled("prometheus") && isInstalled("promtool")),
+    HA_CLUSTER_EXPORTER(
+            "ha_cluster_exporter (package prometheus-hacluster-exporter)", () -> isInstalled("ha_cluster_exporter")),
     SPIN("the Spin model checker (package spin)", () -> isInstalled("spin")),
     NFTABLES("nft (package nftables)", () -> isInstalled("nft")),
     QEMU_USER("user-mode x86-64 emulation (package qemu-user)", () -> isInstalled("qemu-x86_64")),

@@ -35,7 +35,7 @@ final class MetricsServerFixture implements AutoCloseable {
         return client.call(() -> read(address));
     }
 
-    private static String read(final String address) throws IOException {
+    static String read(final String address) throws IOException {
         final URLConnection connection = URI.create(address).toURL().openConnection();
         connection.setReadTimeout(TIMEOUT_MS);
         try (InputStream content = connection.getInputStream()) {

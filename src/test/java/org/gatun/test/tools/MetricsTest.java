@@ -127,6 +127,8 @@ class MetricsTest {
                         metrics.removeIf(name -> Pattern.compile("\n" + name + "(_count)?[ {]")
                                 .matcher(text)
                                 .find());
+                        // This ring neither encrypts nor compresses, and a minimum needs a sample.
+                        metrics.removeIf(name -> name.contains("_time_min"));
                         assertEquals(Set.of(), metrics, "not there");
                     }
                     engine.kill();

@@ -101,7 +101,6 @@ final class ShmConnection extends IpcConnection {
                 server.polled.add(this);
             }
             if (!hasRequests()) {
-                statistics().recvRetries++;
                 clearWakeUps();
             }
             serveNow();

@@ -236,7 +236,8 @@ public final class BatchSender {
 
     private void recordFailure(final int message, final int errno) {
         failures++;
-        if (isBroadcast(message)) {
+        // C corosync does not see a full interface queue, and a burst may fill it.
+        if (isBroadcast(message) && errno != LinuxAbi.ENOBUFS) {
             continuousFailures++;
         }
         batch.onFailure(messageTargets[message], UdpSockets.resultOf(-errno));

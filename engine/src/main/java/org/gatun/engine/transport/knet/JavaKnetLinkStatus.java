@@ -114,7 +114,8 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
             return !link.equals(loopback)
                     ? 0
                     : switch (name) {
-                        case "enabled", "connected" -> 1;
+                        case "enabled", "connected", "up_count" -> 1;
+                        case "latency_min" -> 0xffff_ffffL;
                         case "mtu" -> LOOPBACK_MTU;
                         default -> name.startsWith("tx_") ? loopbackCounters.statistic(name) : 0;
                     };

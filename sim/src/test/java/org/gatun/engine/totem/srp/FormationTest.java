@@ -38,8 +38,7 @@ final class FormationTest {
                     node.takeEvents());
             assertEquals(5, node.stored);
             assertEquals(2, node.statistic("srp.memb_commit_token_rx"));
-            assertTrue(node.statistic("srp.orf_token_tx") > 1);
-            assertEquals(node.statistic("srp.orf_token_rx"), node.statistic("srp.orf_token_tx"));
+            assertEquals(1, node.statistic("srp.orf_token_tx"), "only the first token of a ring, as in C corosync");
             assertEquals(1, node.statistic("srp.memb_join_rx"), "its own join");
             assertTrue(node.send(7, 8));
             cluster.run(700);

@@ -190,7 +190,8 @@ final class ControlTrafficTest {
         cluster.run(20_000);
         for (final Node node : nodes) {
             for (final KnetLink link : node.knet.knetLinks().all()) {
-                assertEquals(0, node.knet.knetLinks().statistic(link, "down_count"));
+                assertEquals(
+                        link.nodeId() == node.id ? 0 : 1, node.knet.knetLinks().statistic(link, "down_count"));
             }
         }
         assertEquals(5 * 4, total("session_handshakes"));

@@ -3,7 +3,6 @@ package org.gatun.engine.totem.srp.state;
 import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.OrfToken;
-import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
  * The last token that this node accepted: its bytes for retransmission, its destination and its {@link TokenState}.
@@ -98,9 +97,6 @@ public final class LastToken {
             return;
         } else {
             enter(state == TokenState.VISITING ? TokenState.PASSED : TokenState.HOLD_EXPECTED);
-        }
-        if (stored.type() == TotemHeader.ORF_TOKEN) {
-            ring.counters.orfTokenTx++;
         }
         if (target == ring.myId) {
             ring.sendToSelf(stored, stored.length());

@@ -7,7 +7,9 @@ public final class RingCounters {
     /** The token visits that the averages cover, as in C corosync. */
     private static final int TOKENS = 100;
 
+    /** Only the first token of each ring, as in C corosync. */
     public long orfTokenTx;
+
     public long orfTokenRx;
     public long membMergeDetectTx;
     public long membMergeDetectRx;

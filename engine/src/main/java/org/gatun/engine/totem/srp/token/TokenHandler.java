@@ -132,6 +132,7 @@ public final class TokenHandler implements OrfTokenSource {
 
     @Override
     public void originate(final long nowNs) {
+        ring.counters.orfTokenTx++;
         token.seq = ring.firstSeq();
         token.tokenSeq = ring.firstSeq();
         // C corosync starts below the seq, which takes a rotation to correct.

@@ -103,7 +103,7 @@ public final class Compression {
      */
     public int compress(final MemorySegment message, final long offset, final int length) {
         if (method == 0 || length <= threshold) {
-            counters.add(Counter.TX_UNCOMPRESSED_PACKETS, 1);
+            counters.add(Counter.TX_UNCOMPRESSED_PACKETS, method == 0 ? 0 : 1);
             return 0;
         }
         allocateBuffers();

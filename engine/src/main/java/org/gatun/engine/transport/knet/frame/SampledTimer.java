@@ -40,10 +40,10 @@ public final class SampledTimer {
         }
     }
 
-    /** Returns the statistic {@code min}, {@code max} or {@code ave}, in nanoseconds. */
+    /** Returns the statistic {@code min}, {@code max} or {@code ave}, in unsigned nanoseconds. */
     long statistic(final String name) {
         return switch (name) {
-            case "min" -> minNs;
+            case "min" -> samples == 0 ? -1 : minNs;
             case "max" -> maxNs;
             case "ave" -> meanNs;
             default -> 0;

@@ -203,7 +203,10 @@ public final class ControlFrameSender {
         final SendResult result = link.socket.port.send(link.endpoint, datagram.segment(), bytes);
         if (result == SendResult.SENT) {
             link.counters.sent(kind, bytes);
-        } else {
+        } else if (result == SendResult.BACK_PRESSURED) {
+            link.counters.retried(kind);
+        } else if (result != SendResult.TOO_LONG) {
+            // A probe that is too long for the interface is a result of path MTU discovery, not an error.
             link.counters.failed(kind);
         }
         return result;

@@ -20,6 +20,7 @@ public final class LinkCounters {
     private final long[] sent = new long[KINDS];
     private final long[] sentBytes = new long[KINDS];
     private final long[] errors = new long[KINDS];
+    private final long[] retries = new long[KINDS];
     private final long[] received = new long[KINDS];
     private final long[] receivedBytes = new long[KINDS];
 
@@ -32,13 +33,17 @@ public final class LinkCounters {
         errors[kind.ordinal()]++;
     }
 
+    void retried(final Kind kind) {
+        retries[kind.ordinal()]++;
+    }
+
     public void received(final Kind kind, final int bytes) {
         received[kind.ordinal()]++;
         receivedBytes[kind.ordinal()] += bytes;
     }
 
     public void clear() {
-        for (final long[] counts : new long[][] {sent, sentBytes, errors, received, receivedBytes}) {
+        for (final long[] counts : new long[][] {sent, sentBytes, errors, retries, received, receivedBytes}) {
             Arrays.fill(counts, 0);
         }
     }
@@ -56,6 +61,7 @@ public final class LinkCounters {
             case "txpackets" -> sent;
             case "txbytes" -> sentBytes;
             case "txerrors" -> errors;
+            case "txretries" -> retries;
             case "rxpackets" -> received;
             case "rxbytes" -> receivedBytes;
             default -> new long[KINDS];

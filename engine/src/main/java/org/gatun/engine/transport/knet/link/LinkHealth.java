@@ -69,7 +69,9 @@ public final class LinkHealth {
     private long latencyMinNs;
     private long latencyMaxNs;
     private int ups;
-    private int downs;
+    /** libknet counts a new link as having gone down once. */
+    private int downs = 1;
+
     private long averageRttNs;
     private long pingedNs;
     private long acknowledgedPingNs;
@@ -139,7 +141,7 @@ public final class LinkHealth {
     public long statistic(final String name) {
         return switch (name) {
             case "latency_ave" -> averageRttNs / NANOS_PER_US;
-            case "latency_min" -> latencyMinNs / NANOS_PER_US;
+            case "latency_min" -> samples == 0 ? 0xffff_ffffL : latencyMinNs / NANOS_PER_US;
             case "latency_max" -> latencyMaxNs / NANOS_PER_US;
             case "latency_samples" -> samples;
             // The latest ping may still be in flight.

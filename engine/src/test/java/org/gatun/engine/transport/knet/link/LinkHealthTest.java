@@ -86,7 +86,7 @@ class LinkHealthTest {
         assertEquals(State.OVERDUE, stateAt(21_006));
         assertEquals(State.OVERDUE, stateAt(21_205));
         assertEquals(State.DOWN, stateAt(21_206));
-        assertEquals(1, health.statistic("down_count"));
+        assertEquals(2, health.statistic("down_count"));
     }
 
     /** Five seconds after the loss the factor is 5; a second later it is 4. */
