@@ -40,8 +40,9 @@ import org.gatun.ipc.api.RingId;
  * engine time out. Thread-safe; concurrent callers share one read.
  */
 public final class EngineSnapshotReader implements AutoCloseable {
-    /** What a snapshot contains in addition to the statistics, the quorum state and the keys about nodes. */
+    /** What a snapshot contains in addition to the main statistics, the quorum state and the keys about nodes. */
     public enum Extra {
+        /** Only the remaining statistics, of knet and the clients. */
         NONE,
         /**
          * The process groups and the links of all members, but no client statistics. A read takes half a second if some
@@ -66,7 +67,17 @@ public final class EngineSnapshotReader implements AutoCloseable {
             "totem.secauth",
             "totem.transport");
     private static final List<String> STATISTICS = List.of(
-            "stats.srp.", "stats.pg.", "stats.engine.", "stats.knet.", "stats.schedmiss.", "stats.ipcs.global.");
+            "stats.srp.",
+            "stats.pg.",
+            "stats.engine.",
+            "stats.schedmiss.",
+            "stats.ipcs.global.",
+            "stats.knet.handle.tx_crypt_packets");
+    /** The link statistics that tools show. Listing all would double the requests that a slow engine must serve. */
+    private static final List<String> LINK_STATISTICS =
+            List.of("enabled connected mtu latency_ave tx_ping_packets rx_pong_packets tx_total_bytes rx_total_bytes"
+                    .split(" "));
+
     private static final String CLIENTS = "stats.ipcs.service";
     /**
      * Above this many client connections, per-connection statistics are skipped, because each costs a dozen calls to
@@ -225,6 +236,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
         EngineState read() throws CsException {
             final SortedMap<String, CmapValue> state = read(settings, extra == Extra.ALL_KEYS ? List.of("") : SETTINGS);
             final SortedMap<String, CmapValue> stats = read(statistics, STATISTICS);
+            stats.putAll(extra == Extra.NONE ? read(statistics, List.of("stats.knet.")) : readLinks(state));
             if (extra == Extra.NONE && EngineState.number(stats.get("stats.ipcs.global.active")) <= CLIENTS_MAX) {
                 stats.putAll(read(statistics, List.of(CLIENTS)));
             }
@@ -266,6 +278,23 @@ public final class EngineSnapshotReader implements AutoCloseable {
                     local,
                     infos,
                     groups == null ? List.of() : groups.processes());
+        }
+
+        private Map<String, CmapValue> readLinks(final Map<String, CmapValue> state) throws CsException {
+            final Map<String, CmapValue> links = new HashMap<>();
+            for (final String node : state.keySet()) {
+                final boolean isId = node.startsWith("nodelist.node.") && node.endsWith(".nodeid");
+                for (int link = 0; isId && link < EngineState.Link.COUNT_MAX; link++) {
+                    final String prefix = "stats.knet.node" + state.get(node) + ".link" + link + '.';
+                    for (final String name : LINK_STATISTICS) {
+                        statistics.find(prefix + name).ifPresent(value -> links.put(prefix + name, value));
+                        if (!links.containsKey(prefix + name)) {
+                            break;
+                        }
+                    }
+                }
+            }
+            return links;
         }
 
         /** Replaces the link reports of earlier queries. C corosync, {@code udp} and {@code udpu} have none. */
