@@ -35,7 +35,8 @@ public final class StatusTool extends AdminTool {
         options.value(
                 "-t --timeout",
                 "<seconds>",
-                "Time that the engine may take for each response. Default: 5.",
+                "Time that the engine may take for each response, or twelve times that while it gets CPU time. "
+                        + "Default: 5.",
                 text -> timeoutS = positive("--timeout", text, MAX_TIMEOUT_S));
     }
 

@@ -105,7 +105,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
     public EngineSnapshotReader(final IpcEndpoint endpoint, final Duration timeout, final Extra extra) {
         this.endpoint = endpoint;
         this.timeout = timeout;
-        responses = new ResponseTimeout(timeout);
+        responses = new ResponseTimeout(timeout, new EngineActivity(endpoint)::sample);
         this.extra = extra;
     }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.parser.TextFiles;
 import org.gatun.ipc.api.CsError;
@@ -15,17 +16,21 @@ import org.gatun.ipc.api.CsError;
 /**
  * Detects a hung engine during a query of many requests that runs on another thread. The timeout restarts with each
  * response. It is counted in short waits and not by the clock, so that a pause of this process is not attributed to the
- * engine. Thread-safe.
+ * engine. An engine that gets CPU time is taken for slow, and may take {@value #MAX_PERIODS} times as long. Thread-safe.
  */
 final class ResponseTimeout {
     private static final long WAIT_MS = 10;
+    /** A thread in an endless loop gets CPU time too. */
+    private static final int MAX_PERIODS = 12;
 
+    private final Supplier<String> engineActivity;
     private final long maxIdleWaits;
     private final AtomicLong responses = new AtomicLong();
     private volatile Path queryThreadStat;
 
-    /** Creates a timeout that allows the given time for each response. */
-    ResponseTimeout(final Duration timeout) {
+    /** Creates a timeout that allows the given time for each response; see {@link EngineActivity#sample}. */
+    ResponseTimeout(final Duration timeout, final Supplier<String> engineActivity) {
+        this.engineActivity = engineActivity;
         maxIdleWaits = timeout.toMillis() / WAIT_MS;
     }
 
@@ -61,6 +66,7 @@ final class ResponseTimeout {
     <T> T await(final Future<T> query) throws CsException {
         long seen = responses.get();
         long idleWaits = 0;
+        String activity = "";
         while (true) {
             try {
                 return query.get(WAIT_MS, TimeUnit.MILLISECONDS);
@@ -70,11 +76,14 @@ final class ResponseTimeout {
                     idleWaits = 0;
                 } else if (!isQueryThreadRunnable()) {
                     idleWaits++;
+                    if (idleWaits % maxIdleWaits == maxIdleWaits / 4) {
+                        activity = engineActivity.get();
+                    } else if (idleWaits % maxIdleWaits == 0
+                            && (idleWaits == MAX_PERIODS * maxIdleWaits || activity.equals(engineActivity.get()))) {
+                        throw new CsException("engine", CsError.TIMEOUT);
+                    }
                 }
                 seen = now;
-                if (idleWaits >= maxIdleWaits) {
-                    throw new CsException("engine", CsError.TIMEOUT);
-                }
             } catch (final InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new CsException("engine", CsError.INTERRUPT);

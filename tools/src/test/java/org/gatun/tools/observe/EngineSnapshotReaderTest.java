@@ -83,6 +83,23 @@ final class EngineSnapshotReaderTest {
         assertEquals(0, slowResponses);
     }
 
+    @Test
+    void shouldFindTheProcessOfAnEngineThatAcceptsNoConnection() throws IpcException {
+        final EngineActivity activity = new EngineActivity(endpoint);
+        assertEquals("", activity.sample());
+        final int epollFd = Epoll.epollCreate1(LinuxAbi.EPOLL_CLOEXEC);
+        final FakeService cmap = new FakeService("cmap", FakeService.CAPACITY);
+        final IpcServer server = new IpcServer(
+                epollFd, 1, endpoint, IpcTransportType.SOCKET, IpcServer.DEFAULT_QUEUE_LIMIT, cmap, Runnable::run);
+        try {
+            server.open("cmap", cmap);
+            assertTrue(activity.sample().matches("(\\d+ \\d+ \\d+\n)+"), activity::sample);
+        } finally {
+            server.close();
+            FileSyscalls.close(epollFd);
+        }
+    }
+
     private EngineState read(final EngineSnapshotReader.Extra extra)
             throws IpcException, CsException, InterruptedException {
         final int epollFd = Epoll.epollCreate1(LinuxAbi.EPOLL_CLOEXEC);

@@ -12,7 +12,10 @@ import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Test;
 
 final class ResponseTimeoutTest {
-    private final ResponseTimeout timeout = new ResponseTimeout(Duration.ofSeconds(1));
+    private boolean isEngineRunning;
+    private long engineCpuTime;
+    private final ResponseTimeout timeout =
+            new ResponseTimeout(Duration.ofSeconds(1), () -> "" + (isEngineRunning ? ++engineCpuTime : engineCpuTime));
 
     /** Returns a query in virtual time that takes a minute, and gets a response at the given interval. */
     private CompletableFuture<String> query(final long intervalMs) {
@@ -55,6 +58,16 @@ final class ResponseTimeoutTest {
                 CsError.TIMEOUT,
                 assertThrows(CsException.class, () -> timeout.await(response)).error());
         response.complete("result");
+    }
+
+    @Test
+    void shouldWaitTwelveTimesAsLongForAnEngineThatGetsCpuTime() throws CsException {
+        isEngineRunning = true;
+        assertEquals("result", timeout.await(query(11_900)));
+        assertEquals(
+                CsError.TIMEOUT,
+                assertThrows(CsException.class, () -> timeout.await(query(12_100)))
+                        .error());
     }
 
     @Test
