@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Plays fixed seeds of {@link ReloadScenario}. Use {@code bin/gatun sim --safety --reloads} for others. */
 @ExtendWith(DisableLoggingExtension.class)
 final class ReloadTest {
-    private static final long SEEDS = 6;
+    private static final long SEEDS = 8;
 
     @Test
     void shouldCountTheConfiguredVotesWhateverTheDisksTake() {
