@@ -50,7 +50,7 @@ public record ConfigSummary(Map<String, String> settings, String refusal, String
         TIMEOUTS.forEach(name -> add(settings, "totem." + name, keys.get("runtime.config.totem." + name)));
         QUORUM_KEYS.forEach(name -> add(settings, "quorum." + name, keys.get("quorum." + name)));
         final List<NodeEntry> nodes = nodelist.stream()
-                .sorted(Comparator.comparing(NodeEntry::nodeId))
+                .sorted(Comparator.comparingInt(NodeEntry::nodeId))
                 .toList();
         settings.put(
                 "nodelist.node.*.nodeid",
