@@ -19,6 +19,7 @@ public record HostPlatform(Path root) {
 
     /** The log messages whose remedy is a change of corosync.conf. */
     static final Set<String> EDIT_MESSAGES = Set.of(
+            "address-change-pending",
             "address-missing",
             "cipher-unavailable",
             "client-denied",

@@ -120,7 +120,7 @@ public final class MembershipTimeline {
             }
             entries.addAll(timeline.crashes.getOrDefault(ring, List.of()));
         });
-        return entries;
+        return List.copyOf(entries);
     }
 
     /** Returns the index of the first start after which the cluster reused ring numbers, or 0 if it never did. */
