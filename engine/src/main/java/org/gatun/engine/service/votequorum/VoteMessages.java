@@ -2,6 +2,7 @@ package org.gatun.engine.service.votequorum;
 
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
+import org.gatun.engine.totem.MessageKind;
 
 /**
  * Encodes and sends the executive messages of votequorum.
@@ -34,19 +35,34 @@ final class VoteMessages {
 
     private final ServiceContext context;
     private final MessageWriter writer = new MessageWriter();
+    private MessageKind kind = MessageKind.NEW_PACKET;
 
     VoteMessages(final ServiceContext context) {
         this.context = context;
     }
 
+    /**
+     * Makes the messages that an action sends share the packet of the previous one. Those of other nodes then cannot come
+     * between them, as they cannot within one token visit of C corosync.
+     */
+    void append(final Runnable sends) {
+        kind = MessageKind.AGREED;
+        sends.run();
+        kind = MessageKind.NEW_PACKET;
+    }
+
+    private boolean send(final int function) {
+        return context.multicast(function, writer.length(), kind, writer, writer.segment(), 0, 0);
+    }
+
     boolean sendNodeInfo(final VoteNode node) {
         writer.begin(NODE_INFO_LENGTH).putInts(16, new int[] {node.id, node.votes, node.expectedVotes, node.flags});
-        return context.multicast(NODE_INFO, writer);
+        return send(NODE_INFO);
     }
 
     boolean sendReconfigure(final int nodeId, final int value, final int param) {
         writer.begin(RECONFIGURE_LENGTH).putInt(16, nodeId).putInt(20, value).putU8(24, param);
-        return context.multicast(RECONFIGURE, writer);
+        return send(RECONFIGURE);
     }
 
     boolean sendRegister(final boolean register, final String name) {

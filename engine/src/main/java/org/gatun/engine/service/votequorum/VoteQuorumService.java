@@ -178,17 +178,19 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         final int configured = configuredVotes;
         applySettings(true);
         messages.sendNodeInfo(count.us);
-        messages.sendNodeInfo(count.device);
-        if (count.us.votes != votes) {
-            messages.sendReconfigure(count.us.id, count.us.votes, VoteMessages.PARAM_VOTES);
-        }
-        // The votes present raise the expected votes, also while only some members have announced their new votes. So
-        // each
-        // of those announces the expected votes too. If this node is late, a peer has already set them here.
-        if (count.us.votes != votes || count.us.expectedVotes != expected || configuredVotes != configured) {
-            announceExpectedVotes();
-            awaitsRemoval = hasRemovedMember();
-        }
+        // If the votes of several nodes fell before any had lowered the quorum, it would be lost for a moment.
+        messages.append(() -> {
+            messages.sendNodeInfo(count.device);
+            if (count.us.votes != votes) {
+                messages.sendReconfigure(count.us.id, count.us.votes, VoteMessages.PARAM_VOTES);
+            }
+            // The votes present raise the expected votes, also while only some members have announced their new votes.
+            // So each of those announces the expected votes too. If this node is late, a peer has set them here.
+            if (count.us.votes != votes || count.us.expectedVotes != expected || configuredVotes != configured) {
+                announceExpectedVotes();
+                awaitsRemoval = hasRemovedMember();
+            }
+        });
     }
 
     private void announceExpectedVotes() {
