@@ -207,10 +207,10 @@ public final class CfgService extends Service {
                 sendReload(RELOADED, nodeId, cookie);
             }
             if (isOwn) {
-                // The reload may have removed members, whose reports can no longer arrive.
-                members().stream()
-                        .filter(member -> context.nodes().addresses(member).isEmpty())
-                        .forEach(reloads::onLeft);
+                // The removal of a member interrupts the ring, which would delay the reports.
+                if (members().stream().anyMatch(id -> context.nodes().addresses(id).isEmpty())) {
+                    members().forEach(member -> reloads.onFinished(cookie, member));
+                }
                 reloads.onLocalResult(cookie, result.error());
             }
             context.reloadBarrier().open();
