@@ -116,7 +116,7 @@ class StatusTest {
 
             two.editConfiguration(text -> text.replace("token: 1700", "token: soon"));
             cluster.engine(3).run("corosync-cfgtool", "-R").orThrow();
-            awaitReport(cluster.engine(1), "WARNING: the last reload was refused on node2 \\(2\\): [^\n]*conf:\\d+.*");
+            awaitReport(cluster.engine(1), "WARNING: the last reload failed on node2 \\(2\\): [^\n]*conf:\\d+.*");
             assertTrue(exporter.text("/metrics").matches("(?s).*\ncorosync_config_drift\\{[^\n]*reload-refused.*"));
             assertTrue(exporter.text("/health").contains("\"id\":\"reload-refused\""));
 

@@ -1,6 +1,7 @@
 package org.gatun.engine.runtime;
 
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,8 @@ final class LiveConfiguration {
     private CryptoId previousCrypto = loadedCrypto;
 
     private boolean changing;
-    /** Why the last reload was refused, or an empty string. */
+    private long reloadStartNs;
+    /** Why the last reload was refused or is overdue, or an empty string. */
     private String refusal = "";
     /** The configuration requested by the latest logging key change, until the background thread validates it. */
     private final AtomicReference<EffectiveConfig> pendingLogging = new AtomicReference<>();
@@ -127,13 +129,21 @@ final class LiveConfiguration {
                 .source()
                 .path()
                 .ifPresent(path ->
-                        agents.add(new PeriodicAgent(ConfigFileMonitor.INTERVAL_NS, () -> fileMonitor.poll(path))));
+                        agents.add(new PeriodicAgent(ConfigFileMonitor.INTERVAL_NS, () -> checkFile(path))));
         if (process.followsPeers()) {
             agents.add(new PeerAddressMonitor(
                             this::totem, transport.knetLinks(), process.resolver(), reader, this::moveLink)
                     .agent());
         }
         return agents;
+    }
+
+    private void checkFile(final Path path) {
+        fileMonitor.poll(path);
+        if (!waiting.isEmpty() && System.nanoTime() - reloadStartNs > tokenTimeoutMs() * 1_000_000L) {
+            refusal = "it has not finished, because the disk or a name server does not respond";
+            publishSummary();
+        }
     }
 
     private boolean moveLink(final KnetLink link, final InetAddress address) {
@@ -180,6 +190,7 @@ final class LiveConfiguration {
     void reload(final long nowNs, final Consumer<EngineControl.Reload> whenDone) {
         waiting.add(whenDone);
         if (waiting.size() == 1) {
+            reloadStartNs = nowNs;
             // Queued reloads do not defer the token again, or a hung disk could use up its timeout.
             final KeyRotation keyRotation = transport.keyRotation();
             if (keyRotation != null && !keyRotation.followsPredecessor()) {

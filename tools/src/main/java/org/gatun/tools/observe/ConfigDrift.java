@@ -40,7 +40,7 @@ public final class ConfigDrift {
         drift.checkEach(
                 "reload-refused",
                 ConfigSummary::refusal,
-                "the last reload was refused on %s: %s. Correct corosync.conf before a node restarts, and " + RELOAD);
+                "the last reload failed on %s: %s. Correct that before a node restarts, and " + RELOAD);
         // A refusal explains the difference.
         drift.checkEach(
                 "config-not-loaded",

@@ -68,7 +68,7 @@ class ConfigDriftTest {
         report(2, 5, SOUND + ";refused=line 3: 100% \u001b wrong.;file=totem.join");
         report(3, 5, SOUND + ";file=totem.token");
         assertWarnings(
-                "reload-refused[2]: the last reload was refused on node 2: line 3: 100% ? wrong. Correct corosync.conf "
+                "reload-refused[2]: the last reload failed on node 2: line 3: 100% ? wrong. Correct that "
                         + "before a node restarts, and run corosync-cfgtool -R",
                 "config-not-loaded[1, 3]: corosync.conf differs from the running configuration on node 1, node 3: "
                         + "totem.token. Restore the file, or copy it to all nodes and run corosync-cfgtool -R");
