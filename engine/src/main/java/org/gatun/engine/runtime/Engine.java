@@ -301,6 +301,11 @@ public final class Engine implements EngineControl {
     }
 
     @Override
+    public int[] successors() {
+        return live.successors();
+    }
+
+    @Override
     public void switchCrypto(final CryptoPhase phase) {
         final KeyRotation keyRotation = transport.keyRotation();
         switch (phase) {

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -15,6 +16,8 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.EffectiveConfig;
+import org.gatun.engine.config.model.NodeIds;
+import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TotemTunables;
@@ -70,6 +73,7 @@ final class LiveConfiguration {
 
     private boolean changing;
     private long reloadStartNs;
+    private int[] successors = {};
     /** Why the last reload was refused or is overdue, or an empty string. */
     private String refusal = "";
     /** The configuration requested by the latest logging key change, until the background thread validates it. */
@@ -128,8 +132,7 @@ final class LiveConfiguration {
         configuration
                 .source()
                 .path()
-                .ifPresent(path ->
-                        agents.add(new PeriodicAgent(ConfigFileMonitor.INTERVAL_NS, () -> checkFile(path))));
+                .ifPresent(path -> agents.add(new PeriodicAgent(ConfigFileMonitor.INTERVAL_NS, () -> checkFile(path))));
         if (process.followsPeers()) {
             agents.add(new PeerAddressMonitor(
                             this::totem, transport.knetLinks(), process.resolver(), reader, this::moveLink)
@@ -204,10 +207,12 @@ final class LiveConfiguration {
         final EffectiveConfig before = effective;
         final String obstacle = transport.addressChangeObstacle();
         reader.execute(() -> {
+            int[] nodelist = {};
             try {
                 final ConfigFile file = configuration.source().read();
                 final ConfigMap loaded = file.keys().copy();
                 MisspelledKey.logAll(file);
+                nodelist = nodeIds(loaded);
                 final ConfigReload fresh =
                         ConfigReload.prepare(file, before, process.resolver(), process.followsPeers(), obstacle);
                 final KeyRotation keyRotation = transport.keyRotation();
@@ -220,13 +225,38 @@ final class LiveConfiguration {
                 final boolean canLog = canLog(fresh);
                 return () -> commitReload(fresh, loaded, cryptoId, canLog);
             } catch (final ConfigurationException e) {
-                return () -> rejectReload(e.getMessage());
+                final int[] listed = nodelist;
+                return () -> {
+                    checkRemoval(listed);
+                    rejectReload(e.getMessage());
+                };
             } catch (final RuntimeException | Error e) {
                 // Always complete the reload, so that its caller is notified and queued reloads proceed.
                 LOG.error("Internal error while reading the configuration", e);
                 return () -> rejectReload(e.toString());
             }
         });
+    }
+
+    private static int[] nodeIds(final ConfigMap file) {
+        return QuorumSettings.nodePrefixes(file).stream()
+                .mapToInt(node -> (int) file.getU32(node + "nodeid", 0))
+                .toArray();
+    }
+
+    /** Records the {@link #successors} if a refused file omits this node, but lists other members. */
+    private void checkRemoval(final int[] listed) {
+        // An entry without an id may be this node's.
+        if (!NodeIds.contains(listed, 0)
+                && !NodeIds.contains(listed, totem().localNode().nodeId())
+                && Arrays.stream(listed).anyMatch(id -> NodeIds.contains(ring.members(), id))) {
+            successors = listed;
+        }
+    }
+
+    /** See {@link EngineControl#successors}. */
+    int[] successors() {
+        return successors;
     }
 
     /** Checks the log files. As in corosync, one that cannot be opened does not fail the rest of the reload. */
@@ -261,6 +291,7 @@ final class LiveConfiguration {
         fresh.commit(keys);
         fileMonitor.onReload(loaded, fresh.ignoredKeys());
         refusal = "";
+        successors = new int[0];
         apply(canLog ? fresh.effective() : fresh.effective().with(effective.logging()));
         endChange(CsError.OK, crypto == KeyRotation.LoadResult.LOADED ? cryptoId : 0);
     }

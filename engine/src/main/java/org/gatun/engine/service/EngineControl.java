@@ -69,6 +69,12 @@ public interface EngineControl {
      */
     void reload(Consumer<Reload> whenDone);
 
+    /**
+     * Returns the nodes that continue without this one, if a reload has been refused because its nodelist omits this node.
+     * Otherwise, and after the next successful reload, the array is empty. The caller must not modify it.
+     */
+    int[] successors();
+
     /** Performs the given phase of a crypto change. */
     void switchCrypto(CryptoPhase phase);
 

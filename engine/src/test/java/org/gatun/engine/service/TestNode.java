@@ -171,6 +171,11 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     }
 
     @Override
+    public int[] successors() {
+        return new int[0];
+    }
+
+    @Override
     public void switchCrypto(final CryptoPhase phase) {
         control.add("crypto " + phase);
     }

@@ -35,7 +35,7 @@ import org.gatun.sim.plan.FaultKind;
  */
 public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Scenario {
     private static final int RELOADS = 8;
-    private static final int NODES_MIN = 3;
+    private static final int KEPT_MIN = 1;
     private static final int VOTES_MAX = 3;
     private static final int TOKEN_MS = 3000;
     /** How long a disk takes. The last two outlast the token timeout, and the exclusion of a node. */
@@ -55,13 +55,17 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
         plan.tokenMs = TOKEN_MS;
         plan.tokenGrows = false;
         plan.busy = random.nextInt(4) == 0;
+        // A node that still reaches the removed ones is partially connected, and C corosync's rules then exclude it.
+        final List<Integer> disksMs = DISK_MS.stream()
+                .filter(ms -> ms < TOKEN_MS || !plan.engines.contains(ClusterPlan.Engine.C_STAND_IN))
+                .toList();
         return new ReloadScenario(
                 plan,
                 IntStream.range(0, RELOADS)
                         .mapToObj(_ -> Fault.ofNode(
                                 FaultKind.SLOW_THREADS,
                                 1 + random.nextInt(plan.nodes()),
-                                ClusterPlan.pick(random, DISK_MS)))
+                                ClusterPlan.pick(random, disksMs)))
                         .toList());
     }
 
@@ -125,13 +129,15 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
         private void reload(final Fault slowDisk) {
             final Map<Integer, Integer> before = nodelist;
             final boolean reweighs = random.nextInt(3) == 0;
-            nodelist = reweighs ? reweigh(before) : resize(before);
+            nodelist = reweighs ? reweigh(before) : resize(before, slowDisk.level() < TOKEN_MS);
             kept = before.keySet().stream().filter(nodelist::containsKey).toList();
-            keepsQuorum = !reweighs && 2 * kept.stream().mapToInt(before::get).sum() > sum(nodelist);
+            keepsQuorum =
+                    !reweighs && 2 * kept.stream().mapToInt(before::get).sum() > Math.max(sum(before), sum(nodelist));
             cluster.setNodelist(nodelist, cluster.revision().subnet());
             final long endMs = cluster.nowMs() + slowDisk.level();
             cluster.begin(slowDisk.during(cluster.nowMs(), endMs));
             final boolean setsVotes = reweighs
+                    && sum(nodelist) > 1
                     && slowDisk.level() < TOKEN_MS
                     && cluster.hosts().stream().allMatch(SimHost::isGatun);
             final AtomicBoolean isDone = new AtomicBoolean();
@@ -150,6 +156,8 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
             cluster.await("the response to the reload", isDone::get);
             cluster.run(Math.max(0, endMs - cluster.nowMs()) + TOKEN_MS);
             cluster.await("a ring of the remaining nodes", () -> SimCluster.isOneRing(hosts(kept)));
+            // The removed nodes may take longer to form theirs.
+            cluster.run(TOKEN_MS);
             for (final SimHost host : cluster.hosts()) {
                 if (before.containsKey(host.id) && !nodelist.containsKey(host.id)) {
                     cluster.begin(Fault.ofNode(FaultKind.KILL, host.id, 0));
@@ -170,17 +178,17 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
             return changed;
         }
 
-        /** Adds or removes some nodes. Those that are removed have no quorum of their own. */
-        private Map<Integer, Integer> resize(final Map<Integer, Integer> before) {
+        /** Adds or removes some nodes. A majority may be removed only if it learns that from its files in time. */
+        private Map<Integer, Integer> resize(final Map<Integer, Integer> before, final boolean mayRemoveMajority) {
             final Map<Integer, Integer> changed = new HashMap<>(before);
             int removed = 0;
-            for (int i = random.nextInt(3); i >= 0; i--) {
+            for (int i = random.nextInt(6); i >= 0; i--) {
                 final int id = 1 + random.nextInt(cluster.plan().nodes());
                 if (!before.containsKey(id)) {
                     changed.put(id, 1);
                 } else if (changed.containsKey(id)
-                        && changed.size() > NODES_MIN
-                        && 2 * (removed + before.get(id)) < sum(before)) {
+                        && before.keySet().stream().filter(changed::containsKey).count() > KEPT_MIN
+                        && (mayRemoveMajority || 2 * (removed + before.get(id)) < sum(before))) {
                     removed += changed.remove(id);
                 }
             }

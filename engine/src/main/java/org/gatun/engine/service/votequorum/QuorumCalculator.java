@@ -1,6 +1,7 @@
 package org.gatun.engine.service.votequorum;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,6 +52,9 @@ final class QuorumCalculator {
 
     int[] members = {};
     int[] previousMembers = {};
+    /** If a reload has removed this node, the nodes that remain. It is quorate only in a ring with one of them. */
+    int[] successors = {};
+
     boolean masterWinsAllowed;
     private final ConfigMap config;
     private final Listener listener;
@@ -235,7 +239,7 @@ final class QuorumCalculator {
             if (settings.waitForAll()) {
                 setWaitForAllStatus(false);
             }
-            quorate = threshold(previousMembers).isMetBy(members, total) || masterWins();
+            quorate = (threshold(previousMembers).isMetBy(members, total) || masterWins()) && !isRemoved();
             if (quorum <= total) {
                 recordLowestAndHighestIds();
             }
@@ -247,6 +251,10 @@ final class QuorumCalculator {
         if (quorate != before) {
             listener.onQuorateChanged();
         }
+    }
+
+    private boolean isRemoved() {
+        return successors.length > 0 && Arrays.stream(successors).noneMatch(id -> NodeIds.contains(members, id));
     }
 
     private boolean masterWins() {

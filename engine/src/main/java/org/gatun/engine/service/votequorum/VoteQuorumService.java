@@ -164,7 +164,10 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     /** Rereads the settings unless the reload has failed, which must not undo votes that a client has set. */
     private void onReload() {
         final ConfigValue status = config.get("config.reload_status");
-        if (status == null || status.equals(ConfigValue.ofI32(CsError.OK.code()))) {
+        count.successors = context.control().successors();
+        if (count.successors.length > 0) {
+            count.recalculate(false, false);
+        } else if (status == null || status.equals(ConfigValue.ofI32(CsError.OK.code()))) {
             reread();
         }
     }
