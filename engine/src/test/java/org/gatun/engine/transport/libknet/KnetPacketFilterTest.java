@@ -152,6 +152,9 @@ class KnetPacketFilterTest {
         open("");
         final byte[] ping = one.packet(PING, new byte[20]);
         final byte[] mtu = one.packet(PMTUD, new byte[3]);
+        // A reply to libknet's own MTU probe may still be in flight. It is counted before this ping.
+        one.send(2, ping);
+        KnetNode.await(() -> received("rx_ping_packets") > 0, two);
         for (final byte[] hostile : List.of(
                 truncate(ping, 7),
                 truncate(ping, 25),
