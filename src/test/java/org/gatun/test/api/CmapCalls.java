@@ -3,8 +3,10 @@ package org.gatun.test.api;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapListener;
 import org.gatun.client.CmapMap;
@@ -69,9 +71,7 @@ final class CmapCalls extends ApiDriverLibrary<Cmap> {
             keys.forEach(key -> System.out.println("  " + words(key.name().getBytes(StandardCharsets.UTF_8)) + " type="
                     + key.type().number() + " length=" + key.length()));
         });
-        calls.put(
-                "cmap_keys",
-                command -> printResult(String.join(",", handle(command).keys(command.text(2)))));
+        calls.put("cmap_keys", this::keys);
         calls.put(
                 "cmap_find",
                 command -> printResult(handle(command)
@@ -89,6 +89,13 @@ final class CmapCalls extends ApiDriverLibrary<Cmap> {
     private void open(final ApiDriverCommand command, final CmapMap map) throws CsException {
         opened(command, Cmap.open(IpcEndpoint.abstractNames(), map));
         printResult(CsError.OK);
+    }
+
+    private void keys(final ApiDriverCommand command) throws CsException {
+        final AtomicInteger responses = new AtomicInteger();
+        handle(command).setResponseListener(responses::incrementAndGet);
+        final List<String> keys = handle(command).keys(command.text(2));
+        printResult(responses.get() > keys.size() ? String.join(",", keys) : "responses=" + responses);
     }
 
     private void set(final ApiDriverCommand command, final CmapValue value) throws CsException {
