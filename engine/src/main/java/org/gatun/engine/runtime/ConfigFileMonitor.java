@@ -17,7 +17,7 @@ import org.gatun.engine.worker.BlockingTaskExecutor;
 
 /**
  * Compares {@code corosync.conf} with the keys that the engine has loaded from it. Confined to the ring thread; the file
- * is read in the background, and only if it has changed.
+ * is read in the background, if it has changed or had an error.
  */
 final class ConfigFileMonitor {
     static final long INTERVAL_NS = 1_000_000_000L;

@@ -72,7 +72,9 @@ final class LiveConfiguration {
     private CryptoId previousCrypto = loadedCrypto;
 
     private boolean changing;
-    private long reloadStartNs;
+    /** How often the file check has found the current reload unfinished. */
+    private int reloadChecks;
+
     private int[] successors = {};
     /** Why the last reload was refused or is overdue, or an empty string. */
     private String refusal = "";
@@ -143,7 +145,7 @@ final class LiveConfiguration {
 
     private void checkFile(final Path path) {
         fileMonitor.poll(path);
-        if (!waiting.isEmpty() && System.nanoTime() - reloadStartNs > tokenTimeoutMs() * 1_000_000L) {
+        if (!waiting.isEmpty() && reloadChecks++ * ConfigFileMonitor.INTERVAL_NS > tokenTimeoutMs() * 1_000_000L) {
             refusal = "it has not finished, because the disk or a name server does not respond";
             publishSummary();
         }
@@ -193,7 +195,6 @@ final class LiveConfiguration {
     void reload(final long nowNs, final Consumer<EngineControl.Reload> whenDone) {
         waiting.add(whenDone);
         if (waiting.size() == 1) {
-            reloadStartNs = nowNs;
             // Queued reloads do not defer the token again, or a hung disk could use up its timeout.
             final KeyRotation keyRotation = transport.keyRotation();
             if (keyRotation != null && !keyRotation.followsPredecessor()) {
@@ -204,6 +205,7 @@ final class LiveConfiguration {
     }
 
     private void readFile() {
+        reloadChecks = 0;
         final EffectiveConfig before = effective;
         final String obstacle = transport.addressChangeObstacle();
         reader.execute(() -> {

@@ -2,6 +2,7 @@ package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.function.ObjIntConsumer;
 import org.gatun.engine.config.cmap.CmapCounter;
 import org.gatun.engine.config.cmap.ConfigMap;
@@ -92,6 +93,12 @@ public final class ServiceContext {
      */
     public int[] members() {
         return manager.members();
+    }
+
+    /** Returns whether the ring has a member that the nodelist omits. Without a nodelist, none is omitted. */
+    public boolean hasRemovedMember() {
+        return !config().list("nodelist.node.").isEmpty()
+                && Arrays.stream(members()).anyMatch(id -> nodes().addresses(id).isEmpty());
     }
 
     /** Returns whether service synchronisation is in progress. */

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The cfg service (id 1): status queries, shutdown, node kill and configuration reload. Its executive messages are:
  * <pre>
  *  message        fn  length   offset  type      field
- *  RELOADED        0      32       16  source16  only from Gatun: that of a RELOAD that the sender has finished.
+ *  RELOADED        0      32       16  source16  only from Gatun: the requester and cookie of a finished RELOAD.
  *                                                 C corosync ignores this id, which was RING_REENABLE before version 3
  *  KILL_NODE       1     288       16  u32       node id
  *                                  24  name264   reason; the length includes the NUL terminator

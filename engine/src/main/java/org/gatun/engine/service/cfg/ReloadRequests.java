@@ -12,7 +12,7 @@ import org.gatun.ipc.server.ClientSession;
 
 /**
  * The reloads that local clients have requested, by cookie. A client gets this node's result once the other members have
- * finished too, have left, or have had a time limit. Its next change of the files or the votes then follows the reload on
+ * finished too or have left, or the token timeout has passed. Its next change of the files or the votes then follows the reload on
  * every node. Confined to the ring thread.
  */
 final class ReloadRequests {

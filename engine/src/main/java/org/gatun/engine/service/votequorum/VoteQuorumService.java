@@ -2,7 +2,6 @@ package org.gatun.engine.service.votequorum;
 
 import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
-import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
@@ -191,18 +190,13 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
             // So each of those announces the expected votes too. If this node is late, a peer has set them here.
             if (count.us.votes != votes || count.us.expectedVotes != expected || configuredVotes != configured) {
                 announceExpectedVotes();
-                awaitsRemoval = hasRemovedMember();
+                awaitsRemoval = context.hasRemovedMember();
             }
         });
     }
 
     private void announceExpectedVotes() {
         messages.sendReconfigure(count.us.id, configuredVotes, VoteMessages.PARAM_EXPECTED_VOTES);
-    }
-
-    private boolean hasRemovedMember() {
-        return Arrays.stream(count.members)
-                .anyMatch(id -> context.nodes().addresses(id).isEmpty());
     }
 
     private void applySettings(final boolean publishesTieBreaker) {
@@ -415,7 +409,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         synchronising = false;
         onRecalculated();
         onQuorateChanged();
-        if (awaitsRemoval && !hasRemovedMember()) {
+        if (awaitsRemoval && !context.hasRemovedMember()) {
             awaitsRemoval = false;
             announceExpectedVotes();
         }

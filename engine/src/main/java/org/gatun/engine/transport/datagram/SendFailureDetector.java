@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Reports the destinations for which the kernel has refused every datagram for two seconds. It judges each by itself,
  * because datagrams for a host that is switched off wait for address resolution, and count as sent even on a hung card.
  *
- * <p>Confined to the ring thread, except for {@link #describe}. Allocates once in two seconds per failing destination.
+ * <p>Confined to the ring thread. Allocates once in two seconds per failing destination.
  */
 public final class SendFailureDetector {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
@@ -26,7 +26,7 @@ public final class SendFailureDetector {
     private record Failure(SocketEndpoint to, String text, long atNs) {}
 
     private final LongSupplier clock;
-    private volatile Failure latest;
+    private Failure latest;
 
     /** Creates a detector that reads nanoseconds from the clock, but only for a refused datagram. */
     public SendFailureDetector(final LongSupplier clock) {
