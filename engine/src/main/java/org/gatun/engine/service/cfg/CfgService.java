@@ -208,8 +208,7 @@ public final class CfgService extends Service {
             }
             if (isOwn) {
                 // The removal of a member interrupts the ring, which would delay the reports.
-                if (members().stream()
-                        .anyMatch(id -> context.nodes().addresses(id).isEmpty())) {
+                if (context.hasRemovedMember()) {
                     members().forEach(member -> reloads.onFinished(cookie, member));
                 }
                 reloads.onLocalResult(cookie, result.error());
