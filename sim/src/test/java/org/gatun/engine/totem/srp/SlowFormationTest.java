@@ -138,6 +138,18 @@ final class SlowFormationTest {
         }
     }
 
+    /** Node 3 is on node 1's list already, and node 2 admits it again before the commit token arrives. */
+    @Test
+    void shouldAbandonACommitWhenADepartedNodeIsBack() {
+        try (ScriptedRing cluster = formed(new ScriptedRing(3, RingSettings.ofThreeNodes()))) {
+            cluster.queueingNs = (to, bytes) -> bytes[3] == TotemHeader.COMMIT_TOKEN && to.id != 3 ? 100 * MS : 0;
+            cluster.node(3).leave();
+            cluster.runUntil("a commit", 100, all -> all.node(1).ring.state() == RingState.COMMIT);
+            cluster.node(3).start();
+            cluster.runUntil("a ring", 1500, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
+        }
+    }
+
     /** Node 1 abandons its first attempt, whose token then reaches node 2 after the joins of the second gather. */
     @Test
     void shouldLeaveAnAbandonedCommitForTheRepresentativesNextOne() {

@@ -97,17 +97,20 @@ public final class JoinHandler {
     }
 
     /**
-     * Returns whether a member that the commit token has not reached has meanwhile found another node. It will never
-     * accept the token, and C corosync waits for the token timeout then. A late join cannot show that, because the list
-     * only grows, and a replayed one shows it only once.
+     * Returns whether a member that the commit token has not reached has meanwhile found another node, or will find that a
+     * departed one is back. It will never accept the token, and C corosync waits for the token timeout then. A late join
+     * cannot show either, and a replayed one shows it only once.
      */
     private boolean outgrowsNewRing() {
-        return membership.usesLinkState()
-                && ring.newMembers().contains(join.systemFrom)
-                && !filter.isStale(join.systemFrom, join.ringSeq)
-                && !join.leave
-                && !join.withdraws()
-                && !join.proc.isSubsetOf(proposal.procList());
+        if (!membership.usesLinkState()
+                || filter.isStale(join.systemFrom, join.ringSeq)
+                || join.leave
+                || join.withdraws()) {
+            return false;
+        }
+        return ring.newMembers().contains(join.systemFrom)
+                ? !join.proc.isSubsetOf(proposal.procList())
+                : detector.departed().contains(join.systemFrom) && join.ringSeq > ring.oldRing.seq();
     }
 
     /**
