@@ -94,9 +94,9 @@ class SlowNetworkTest {
 
             shape(engine, 1);
             await(cluster, "connected", connected -> connected == 0);
-            final long before = tools.counter(LINK + "tx_ping_errors");
+            final long before = tools.counter(LINK + "tx_ping_retries");
             LockSupport.parkNanos(Duration.ofSeconds(2).toNanos());
-            final long pings = tools.counter(LINK + "tx_ping_errors") - before;
+            final long pings = tools.counter(LINK + "tx_ping_retries") - before;
             assertTrue(pings > 0 && pings < 100, () -> "pings in two seconds: " + pings);
         }
     }
