@@ -12,6 +12,8 @@ import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.NodeIds;
+import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
@@ -58,7 +60,11 @@ public final class ConfigReload {
     private final EffectiveConfig effective;
 
     private ConfigReload(
-            final ConfigFile file, final EffectiveConfig before, final HostResolver host, final boolean followsPeers)
+            final ConfigFile file,
+            final EffectiveConfig before,
+            final HostResolver host,
+            final boolean followsPeers,
+            final int nodeId)
             throws ConfigurationException {
         this.before = before;
         this.file = file;
@@ -68,8 +74,7 @@ public final class ConfigReload {
         GatunSettings.keys().stream()
                 .filter(key -> !key.equals(LoggingConfigReader.JSON_LOG))
                 .forEach(this::keep);
-        final TotemConfigReader reader = new TotemConfigReader(
-                file, host, before.totem(), before.totem().localNode().nodeId(), followsPeers);
+        final TotemConfigReader reader = new TotemConfigReader(file, host, before.totem(), nodeId, followsPeers);
         final TotemSettings totem = reader.read();
         warnings = reader.warnings();
         effective = new EffectiveConfig(
@@ -94,9 +99,38 @@ public final class ConfigReload {
             final boolean followsPeers,
             final String obstacle)
             throws ConfigurationException {
-        final ConfigReload reload = new ConfigReload(file, before, host, followsPeers);
+        final ConfigReload reload = new ConfigReload(
+                file, before, host, followsPeers, before.totem().localNode().nodeId());
         reload.checkLinks(before.totem(), reload.effective.totem(), obstacle);
         return reload;
+    }
+
+    /**
+     * Returns the ids in a file's nodelist if the file removes this node: it omits this node, and is valid for another node
+     * of the running configuration. Otherwise the array is empty. Thread-safe; may block as {@link #prepare} does.
+     *
+     * @param loaded the keys of the file, which are not modified
+     */
+    public static int[] successors(
+            final ConfigMap loaded, final EffectiveConfig before, final HostResolver host, final boolean followsPeers) {
+        final int self = before.totem().localNode().nodeId();
+        final int[] known = QuorumSettings.nodePrefixes(loaded).stream()
+                .mapToInt(node -> (int) loaded.getU32(node + "nodeid", 0))
+                .filter(id -> before.totem().node(id) != null)
+                .toArray();
+        if (known.length == 0 || NodeIds.contains(known, self)) {
+            return new int[0];
+        }
+        try {
+            final ConfigFile file = ConfigFile.of("corosync.conf", loaded.copy());
+            final TotemSettings theirs = new ConfigReload(file, before, host, followsPeers, known[0]).effective.totem();
+            // An entry without an id may be this node's.
+            return theirs.node(self) != null
+                    ? new int[0]
+                    : theirs.nodes().stream().mapToInt(NodeEntry::nodeId).toArray();
+        } catch (final ConfigurationException e) {
+            return new int[0];
+        }
     }
 
     /** Returns the changed keys that are ignored because they cannot change at run time. The caller should log each. */

@@ -4,7 +4,6 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -16,8 +15,6 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.EffectiveConfig;
-import org.gatun.engine.config.model.NodeIds;
-import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TotemTunables;
@@ -50,6 +47,7 @@ final class LiveConfiguration {
     private static final String IN_PROGRESS = "config.reload_in_progress";
     private static final String STATUS = "config.reload_status";
     private static final String ERROR_MESSAGE = "config.reload_error_message";
+    private static final String REMOVED = "it has been removed, and has no quorum without a remaining node; ";
     private static final int ERROR_LOG_BURST = 10;
     private static final ConfigValue YES = ConfigValue.ofU8(1);
     private static final ConfigValue NO = ConfigValue.ofU8(0);
@@ -209,12 +207,12 @@ final class LiveConfiguration {
         final EffectiveConfig before = effective;
         final String obstacle = transport.addressChangeObstacle();
         reader.execute(() -> {
-            int[] nodelist = {};
+            int[] remaining = {};
             try {
                 final ConfigFile file = configuration.source().read();
                 final ConfigMap loaded = file.keys().copy();
                 MisspelledKey.logAll(file);
-                nodelist = nodeIds(loaded);
+                remaining = ConfigReload.successors(loaded, before, process.resolver(), process.followsPeers());
                 final ConfigReload fresh =
                         ConfigReload.prepare(file, before, process.resolver(), process.followsPeers(), obstacle);
                 final KeyRotation keyRotation = transport.keyRotation();
@@ -227,9 +225,9 @@ final class LiveConfiguration {
                 final boolean canLog = canLog(fresh);
                 return () -> commitReload(fresh, loaded, cryptoId, canLog);
             } catch (final ConfigurationException e) {
-                final int[] listed = nodelist;
+                final int[] nodeIds = remaining;
                 return () -> {
-                    checkRemoval(listed);
+                    successors = nodeIds.length > 0 ? nodeIds : successors;
                     rejectReload(e.getMessage());
                 };
             } catch (final RuntimeException | Error e) {
@@ -238,22 +236,6 @@ final class LiveConfiguration {
                 return () -> rejectReload(e.toString());
             }
         });
-    }
-
-    private static int[] nodeIds(final ConfigMap file) {
-        return QuorumSettings.nodePrefixes(file).stream()
-                .mapToInt(node -> (int) file.getU32(node + "nodeid", 0))
-                .toArray();
-    }
-
-    /** Records the {@link #successors} if a refused file omits this node, but lists other members. */
-    private void checkRemoval(final int[] listed) {
-        // An entry without an id may be this node's.
-        if (!NodeIds.contains(listed, 0)
-                && !NodeIds.contains(listed, totem().localNode().nodeId())
-                && Arrays.stream(listed).anyMatch(id -> NodeIds.contains(ring.members(), id))) {
-            successors = listed;
-        }
     }
 
     /** See {@link EngineControl#successors}. */
@@ -302,7 +284,7 @@ final class LiveConfiguration {
         beginChange();
         LOG.error("Unable to reload config file: {}", reason);
         keys.put(ERROR_MESSAGE, ConfigValue.ofString(reason));
-        refusal = reason;
+        refusal = (successors.length > 0 ? REMOVED : "") + reason;
         endChange(CsError.INVALID_PARAM, 0);
     }
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
@@ -76,6 +77,21 @@ class ConfigReloadTest {
                 "",
                 ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_MODIFY,
                 (key, event, newValue, oldValue) -> events.add(event + " " + key));
+    }
+
+    @Test
+    void shouldNameSuccessorsOnlyIfAnotherNodeWouldAcceptTheFileThatOmitsThisOne() throws Exception {
+        start("", nodes(3));
+        final String others = nodes(4).replaceFirst("node \\{[^}]*}\n", "");
+        assertEquals("[2, 3, 4]", successors("", others));
+        assertEquals("[]", successors("token: 10/token_coefficient: 0", others));
+        assertEquals("[]", successors("", nodes(2)));
+        assertEquals("[]", successors("", others.replace("nodeid: ", "nodeid: 1")));
+    }
+
+    private String successors(final String totem, final String nodelist) throws Exception {
+        write(totem, nodelist);
+        return Arrays.toString(ConfigReload.successors(ConfigFile.read(path).keys(), effective, host, false));
     }
 
     @Test

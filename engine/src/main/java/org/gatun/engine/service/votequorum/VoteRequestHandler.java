@@ -67,6 +67,8 @@ final class VoteRequestHandler {
             return;
         }
         count.setExpectedOfMembers(votes);
+        // The administrator overrides the configuration, including a removal of this node.
+        count.successors = new int[0];
         reconfigure(session, count.us.id, votes, VoteMessages.PARAM_EXPECTED_VOTES);
     }
 
