@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * must be zero, unset, constant or growing in both. Values that do not count events must also have the same magnitude.
  */
 @Tag("full")
+@Tag("busy")
 @Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CounterComparisonTest {
     private static final Duration STEP = Duration.ofSeconds(40);
