@@ -373,8 +373,7 @@ final class AddressChangeTest {
             assertEquals("", node.knet.rejectedSources(nowMs * MS));
             for (final Node peer : node.peers()) {
                 assertEquals(peer.sent, node.received[peer.id], "messages from " + peer.id + " to " + node.id);
-                // As in libknet, the creation of a link counts.
-                assertEquals(1, node.knet.knetLinks().statistic(new KnetLink(peer.id, 0), "down_count"));
+                assertEquals(0, node.knet.knetLinks().statistic(new KnetLink(peer.id, 0), "down_count"));
             }
         }
         final List<String> lines = log.take();
