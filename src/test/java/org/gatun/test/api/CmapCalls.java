@@ -14,6 +14,7 @@ import org.gatun.client.CmapTrack;
 import org.gatun.client.CmapType;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
+import org.gatun.client.ServiceClient;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 
@@ -93,7 +94,8 @@ final class CmapCalls extends ApiDriverLibrary<Cmap> {
 
     private void keys(final ApiDriverCommand command) throws CsException {
         final AtomicInteger responses = new AtomicInteger();
-        handle(command).setResponseListener(responses::incrementAndGet);
+        final ServiceClient client = handle(command);
+        client.setResponseListener(responses::incrementAndGet);
         final List<String> keys = handle(command).keys(command.text(2));
         printResult(responses.get() > keys.size() ? String.join(",", keys) : "responses=" + responses);
     }
