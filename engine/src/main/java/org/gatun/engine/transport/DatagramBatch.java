@@ -12,6 +12,9 @@ public final class DatagramBatch {
     /** The maximum number of datagrams; enough for the fragments of any one message. */
     public static final int CAPACITY = 256;
 
+    /** About the largest initial window of RFC 3390, which any queue that carries TCP is expected to hold. */
+    private static final int SAFE_BURST_BYTES = 4 * 1500;
+
     private final Consumer<UdpEndpoint> failureListener;
     private final UdpEndpoint[] destinations = new UdpEndpoint[NodeIds.MAX];
     private final MemorySegment[] buffers = new MemorySegment[CAPACITY];
@@ -20,7 +23,13 @@ public final class DatagramBatch {
     private final UdpEndpoint[] targets = new UdpEndpoint[CAPACITY];
     private int size;
     private int broadcastCount;
+    private int broadcastBytes;
     private int destinationCount;
+    /** The position of the first destination in a long burst, or -1 until it is chosen. */
+    private int first = -1;
+    /** The state of a linear congruential generator with Knuth's MMIX constants. It repeats in a simulation. */
+    private long random;
+
     private boolean tooLong;
 
     public DatagramBatch(final Consumer<UdpEndpoint> failureListener) {
@@ -56,8 +65,19 @@ public final class DatagramBatch {
         return destinationCount;
     }
 
+    /**
+     * Returns a destination, in the order of sending. Call it only once the batch is complete.
+     *
+     * <p>A full queue drops the end of a burst. A long burst therefore starts at a random destination, so that
+     * retransmissions do not miss the same peers every time.
+     */
     public UdpEndpoint destination(final int index) {
-        return destinations[index];
+        if (first < 0) {
+            random = random * 6364136223846793005L + 1442695040888963407L;
+            final boolean isLong = (long) broadcastBytes * destinationCount > SAFE_BURST_BYTES;
+            first = isLong ? (int) (random >>> 33) % destinationCount : 0;
+        }
+        return destinations[(first + index) % destinationCount];
     }
 
     /** Reports that the host refused a datagram for a destination or target of this batch. */
@@ -78,6 +98,7 @@ public final class DatagramBatch {
         targets[size++] = target;
         if (target == null) {
             broadcastCount = size;
+            broadcastBytes += length;
         }
     }
 
@@ -95,6 +116,8 @@ public final class DatagramBatch {
     public void clear() {
         size = 0;
         broadcastCount = 0;
+        broadcastBytes = 0;
         destinationCount = 0;
+        first = -1;
     }
 }
