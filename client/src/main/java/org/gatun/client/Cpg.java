@@ -37,6 +37,7 @@ public final class Cpg extends ServiceClient {
     private final int flags;
     private final int pid = (int) ProcessHandle.current().pid();
     private byte @Nullable [] group;
+    private boolean hasDatagrams;
 
     private Cpg(final ClientEndpoint endpoint, final CpgListener listener, final int flags) throws CsException {
         super(endpoint, "cpg", REQUEST_CAPACITY, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
@@ -142,6 +143,42 @@ public final class Cpg extends ServiceClient {
         CpgMessages.putMulticastHead(request, 0, length);
         CpgMessages.putGuarantee(request, 0, guarantee);
         return CsErrorMapper.ofResult(client.send(request, CpgMessages.MULTICAST_DATA, message, offset, length));
+    }
+
+    /**
+     * Enables {@link #sendDatagram}, {@link CpgListener#datagram} and {@link CpgListener#ringEnd}. Call it before
+     * {@link #join}. This connection then drops a fragmented message that spans a configuration change.
+     *
+     * @return OK; NOT_SUPPORTED if the engine is C corosync or an older Gatun; LIBRARY if the connection is lost
+     */
+    public CsError enableDatagrams() {
+        RequestHeader.put(request, 0, CpgMessages.LOCAL_GET, CpgMessages.ENABLE_LENGTH);
+        Marshal.putLong(request, CpgMessages.ENABLE_MAGIC, CpgMessages.DATAGRAMS_MAGIC);
+        final int rc = exchange(CpgMessages.ENABLE_LENGTH, MemorySegment.NULL, 0, 0);
+        if (result(rc) != CsError.OK) {
+            return result(rc);
+        }
+        hasDatagrams = rc == CpgMessages.ENABLE_RESPONSE_LENGTH;
+        events.dropsSpanningMessages = hasDatagrams;
+        return hasDatagrams ? CsError.OK : CsError.NOT_SUPPORTED;
+    }
+
+    /**
+     * Sends up to 8,192 bytes to the group's members on another node, outside the total order and without blocking. The
+     * datagram may be lost, duplicated or reordered.
+     *
+     * @return OK; TRY_AGAIN if flow control is active; NOT_SUPPORTED unless {@link #enableDatagrams} has succeeded;
+     *     TOO_BIG; LIBRARY if the connection is lost
+     */
+    public CsError sendDatagram(final int nodeId, final MemorySegment datagram, final long offset, final int length) {
+        Objects.checkFromIndexSize(offset, length, datagram.byteSize());
+        if (!hasDatagrams || length > CpgMessages.DATAGRAM_MAX) {
+            return hasDatagrams ? CsError.TOO_BIG : CsError.NOT_SUPPORTED;
+        }
+        RequestHeader.put(request, 0, CpgMessages.DATAGRAM, CpgMessages.DATAGRAM_DATA + length);
+        Marshal.putInt(request, CpgMessages.DATAGRAM_TARGET, nodeId);
+        Marshal.putInt(request, CpgMessages.DATAGRAM_LENGTH, length);
+        return CsErrorMapper.ofResult(client.send(request, CpgMessages.DATAGRAM_DATA, datagram, offset, length));
     }
 
     /**

@@ -39,6 +39,8 @@ final class CpgEvents {
 
     private final CpgListener listener;
     private final Map<Sender, PartialMessage> partialMessages = new HashMap<>();
+    /** Whether a fragmented message is dropped if it spans a configuration change, as only some members may have it. */
+    volatile boolean dropsSpanningMessages;
 
     CpgEvents(final CpgListener listener) {
         this.listener = listener;
@@ -53,13 +55,32 @@ final class CpgEvents {
                 listener.deliver(nodeId, event.getInt(CpgMessages.DELIVER_PID), event.segment(), offset, length);
             }
             case CpgMessages.PARTIAL_DELIVER_EVENT -> onFragment(event);
-            case CpgMessages.CONFIGURATION_EVENT -> onConfiguration(event);
-            case CpgMessages.TOTEM_CONFIGURATION_EVENT ->
+            case CpgMessages.CONFIGURATION_EVENT -> {
+                dropSpanningMessages();
+                onConfiguration(event);
+            }
+            case CpgMessages.TOTEM_CONFIGURATION_EVENT -> {
+                dropSpanningMessages();
                 listener.totemConfigurationChange(
                         event.getInt(CpgMessages.TOTEM_RING_NODE_ID),
                         event.getLong(CpgMessages.TOTEM_RING_SEQUENCE),
                         event.getInts(CpgMessages.TOTEM_NODE_IDS, event.getInt(CpgMessages.TOTEM_COUNT)));
+            }
+            case CpgMessages.DATAGRAM_EVENT -> {
+                final int length = event.getInt(CpgMessages.DATAGRAM_EVENT_LENGTH);
+                final long offset = event.locate(CpgMessages.DATAGRAM_EVENT_DATA, length);
+                final int nodeId = event.getInt(CpgMessages.DATAGRAM_EVENT_NODE_ID);
+                final int pid = event.getInt(CpgMessages.DATAGRAM_EVENT_PID);
+                listener.datagram(nodeId, pid, event.segment(), offset, length);
+            }
+            case CpgMessages.RING_END_EVENT -> listener.ringEnd();
             default -> throw event.malformed();
+        }
+    }
+
+    private void dropSpanningMessages() {
+        if (dropsSpanningMessages) {
+            partialMessages.clear();
         }
     }
 

@@ -35,4 +35,18 @@ public interface CpgListener {
      * @param nodeIds the ring members in ascending order
      */
     default void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {}
+
+    /**
+     * Called for each datagram that a member has sent to this node, after {@link Cpg#enableDatagrams}.
+     *
+     * @param datagram the bytes, valid only until this method returns
+     */
+    default void datagram(
+            final int nodeId, final int pid, final MemorySegment datagram, final long offset, final int length) {}
+
+    /**
+     * Called when a ring's regular configuration ends, after {@link Cpg#enableDatagrams}. Until the next
+     * {@link #totemConfigurationChange}, members may receive different messages, and this method may be called again.
+     */
+    default void ringEnd() {}
 }

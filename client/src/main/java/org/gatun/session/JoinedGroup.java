@@ -17,7 +17,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.gatun.DeliveryGuarantee;
 import org.gatun.Gap;
 import org.gatun.GatunException;
-import org.gatun.Group;
 import org.gatun.GroupListener;
 import org.gatun.Keys;
 import org.gatun.Member;
@@ -32,9 +31,11 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.RingId;
+import org.gatun.spi.DatagramGroup;
+import org.gatun.spi.DatagramListener;
 
 /** A group membership that rejoins automatically after an engine restart. */
-final class JoinedGroup extends Subscription<Cpg> implements Group {
+final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
     private static final int PID = (int) ProcessHandle.current().pid();
     /** Initial backoff under backpressure, which ends either at the next token visit or much later. */
     private static final long MIN_BACKOFF_NS = TimeUnit.MICROSECONDS.toNanos(20);
@@ -56,7 +57,7 @@ final class JoinedGroup extends Subscription<Cpg> implements Group {
     private final ReentrantLock requests = new ReentrantLock();
     /** Number of messages sent since this process joined. Guarded by {@link #requests}. */
     private long sent;
-    /** Number of sent messages that have been delivered back. Confined to the loop thread. */
+    /** Number of sent messages that have come back, even between rings. Confined to the loop thread. */
     private long confirmed;
 
     private long lostNs;
@@ -64,6 +65,8 @@ final class JoinedGroup extends Subscription<Cpg> implements Group {
     private RingId ring;
     /** The membership changes of the current ring change, or {@code null}. Confined to the loop thread. */
     private PendingChange change;
+    /** Whether the engine has reported the end of a ring, but not yet the next ring. Confined to the loop thread. */
+    private boolean isBetweenRings;
 
     private volatile Member self;
     private volatile View view;
@@ -96,10 +99,27 @@ final class JoinedGroup extends Subscription<Cpg> implements Group {
         self = new Member(group.localNodeId(), PID);
         ring = null;
         change = null;
+        isBetweenRings = false;
+        if (listener instanceof DatagramListener) {
+            enableDatagrams(group);
+        }
         final CsError error = group.join(name);
         if (error != CsError.OK) {
             // On a rejoin, the engine may still list the old connection as a member, so retry.
             throw new CsException("join", error == CsError.EXIST && view != null ? CsError.TRY_AGAIN : error);
+        }
+    }
+
+    /** Ends the subscription if the engine has no datagrams, even on a reconnection, since a retry cannot succeed. */
+    private void enableDatagrams(final Cpg group) throws CsException {
+        final CsError error = group.enableDatagrams();
+        if (error != CsError.OK) {
+            final CsException failure = new CsException("enable datagrams", error);
+            if (error == CsError.NOT_SUPPORTED) {
+                failure.initCause(new UnsupportedOperationException("this group needs a Gatun engine on this node"));
+                end(failure);
+            }
+            throw failure;
         }
     }
 
@@ -111,15 +131,39 @@ final class JoinedGroup extends Subscription<Cpg> implements Group {
             if (from.equals(self)) {
                 confirmed++;
             }
-            if (isEnded()) {
+            if (isEnded() || isBetweenRings) {
                 return;
             }
             if (listener instanceof final SegmentListener inPlace) {
                 inPlace.onMessage(from, message, offset, length);
             } else {
-                final byte[] bytes = new byte[length];
-                MemorySegment.copy(message, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
-                listener.onMessage(from, ByteBuffer.wrap(bytes));
+                listener.onMessage(from, copy(message, offset, length));
+            }
+        }
+
+        @Override
+        public void datagram(
+                final int nodeId, final int pid, final MemorySegment datagram, final long offset, final int length) {
+            if (isReady() && !isEnded() && listener instanceof final DatagramListener receiver) {
+                receiver.onDatagram(member(nodeId, pid), copy(datagram, offset, length));
+            }
+        }
+
+        private static ByteBuffer copy(final MemorySegment source, final long offset, final int length) {
+            final byte[] bytes = new byte[length];
+            MemorySegment.copy(source, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
+            return ByteBuffer.wrap(bytes);
+        }
+
+        /** Starts a pending change, so that the next ring yields a view even if the members stay the same. */
+        @Override
+        public void ringEnd() {
+            final boolean isFirst = !isBetweenRings;
+            isBetweenRings = true;
+            if (isFirst && isReady() && !isEnded() && listener instanceof final DatagramListener receiver) {
+                change = new PendingChange();
+                change.members = view.members();
+                receiver.onRingEnd();
             }
         }
 
@@ -141,7 +185,7 @@ final class JoinedGroup extends Subscription<Cpg> implements Group {
                 change = new PendingChange();
             }
             change.add(members, left, joined);
-            if (!change.isRingChange && ring != null) {
+            if (!change.isRingChange && !isBetweenRings && ring != null) {
                 notifyView();
             }
         }
@@ -150,6 +194,7 @@ final class JoinedGroup extends Subscription<Cpg> implements Group {
         @Override
         public void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {
             ring = new RingId(ringNodeId, ringSequence);
+            isBetweenRings = false;
             if (change != null) {
                 notifyView();
             } else if (isReady()) {
@@ -320,11 +365,8 @@ final class JoinedGroup extends Subscription<Cpg> implements Group {
     public boolean offer(final MemorySegment message, final long offset, final int length) {
         requests.lock();
         try {
-            if (isEnded()) {
-                throw new GatunException("group " + name + " is closed", CsError.BAD_HANDLE);
-            }
-            final Cpg group = connection();
-            if (group == null || !isReady()) {
+            final Cpg group = readyConnection();
+            if (group == null) {
                 return false;
             }
             final CsError error = requestedGuarantee == DeliveryGuarantee.SAFE
@@ -332,15 +374,43 @@ final class JoinedGroup extends Subscription<Cpg> implements Group {
                     : group.multicast(message, offset, length);
             if (error == CsError.OK) {
                 sent++;
-                return true;
             }
-            if (EngineAccess.RETRIABLE_ERRORS.contains(error)) {
-                return false;
-            }
-            throw new GatunException("send to group " + name + ": length=" + length, error);
+            return isSent(error, length);
         } finally {
             requests.unlock();
         }
+    }
+
+    @Override
+    public boolean offerDatagram(final int nodeId, final ByteBuffer datagram) {
+        final int length = datagram.remaining();
+        if (length > MAX_DATAGRAM_BYTES) {
+            throw new IllegalArgumentException("datagram exceeds " + MAX_DATAGRAM_BYTES + " bytes: length=" + length);
+        }
+        final MemorySegment bytes = MemorySegment.ofBuffer(datagram);
+        requests.lock();
+        try {
+            final Cpg group = readyConnection();
+            return group != null && isSent(group.sendDatagram(nodeId, bytes, 0, length), length);
+        } finally {
+            requests.unlock();
+        }
+    }
+
+    /** Returns the connection on which to send, or {@code null} while the engine is down. */
+    private Cpg readyConnection() {
+        if (isEnded()) {
+            throw new GatunException("group " + name + " is closed", CsError.BAD_HANDLE);
+        }
+        final Cpg group = connection();
+        return isReady() ? group : null;
+    }
+
+    private boolean isSent(final CsError error, final int length) {
+        if (error != CsError.OK && !EngineAccess.RETRIABLE_ERRORS.contains(error)) {
+            throw new GatunException("send to group " + name + ": length=" + length, error);
+        }
+        return error == CsError.OK;
     }
 
     @Override

@@ -128,6 +128,10 @@ public final class MemoryCluster {
         members.forEach(member -> member.add(event));
     }
 
+    private void endRings() {
+        engines.stream().filter(engine -> engine.isRunning).forEach(Engine::endRing);
+    }
+
     /** Installs a new ring after a node has joined or left and all groups have been notified. */
     private void ringChanged() {
         engines.stream()
@@ -149,6 +153,7 @@ public final class MemoryCluster {
         private boolean isRestarted;
 
         volatile boolean hasQuorumProvider = true;
+        private volatile boolean isCorosync;
         private boolean isQuorate = true;
         private boolean isGathering;
         private boolean isSynchronising;
@@ -164,6 +169,11 @@ public final class MemoryCluster {
             return Session.start(this, () -> this, timeout, isPolledByCaller);
         }
 
+        /** Makes new connections behave like those of C corosync, which has no datagrams and no end-of-ring marker. */
+        public void actAsCorosync(final boolean enabled) {
+            isCorosync = enabled;
+        }
+
         boolean isPollerClosed() {
             return isPollerClosed;
         }
@@ -177,6 +187,7 @@ public final class MemoryCluster {
         public void stop() {
             synchronized (MemoryCluster.this) {
                 isRunning = false;
+                endRings();
                 groups.stream()
                         .filter(group -> group.engine == this)
                         .toList()
@@ -210,9 +221,17 @@ public final class MemoryCluster {
             }
         }
 
-        /** Installs a new ring, and counts its votes immediately unless the engine is synchronizing. */
-        void form() {
+        /** Sends the end-of-ring marker. Messages until {@link #form} are those of the transitional configuration. */
+        public void endRing() {
             synchronized (MemoryCluster.this) {
+                opened.forEach(FakeConnection::ringEnded);
+            }
+        }
+
+        /** Installs a new ring, and counts its votes immediately unless the engine is synchronizing. */
+        public void form() {
+            synchronized (MemoryCluster.this) {
+                endRing();
                 isGathering = false;
                 ring = new RingId(1, ring.sequence() + 4);
                 opened.forEach(FakeConnection::ringChanged);
@@ -303,6 +322,8 @@ public final class MemoryCluster {
 
         abstract void handle(int id, MemorySegment request);
 
+        void ringEnded() {}
+
         void ringChanged() {}
 
         void votesCounted() {}
@@ -352,7 +373,9 @@ public final class MemoryCluster {
                     return -LinuxAbi.EMSGSIZE;
                 }
                 final int id = RequestHeader.id(claimed, 0);
-                if (this instanceof Group && id == CpgMessages.MULTICAST && injectedErrno() < 0) {
+                if (this instanceof Group
+                        && (id == CpgMessages.MULTICAST || id == CpgMessages.DATAGRAM)
+                        && injectedErrno() < 0) {
                     return injectedErrno();
                 }
                 handle(id, claimed);
@@ -508,6 +531,7 @@ public final class MemoryCluster {
 
     private final class Group extends FakeConnection {
         private String name;
+        private boolean hasDatagrams;
 
         Group(final Engine engine) {
             super(engine);
@@ -516,11 +540,14 @@ public final class MemoryCluster {
         @Override
         void handle(final int id, final MemorySegment request) {
             switch (id) {
-                case CpgMessages.LOCAL_GET ->
-                    Marshal.putInt(
-                            respond(CpgMessages.LOCAL_GET_RESPONSE_LENGTH),
-                            CpgMessages.LOCAL_GET_NODE_ID,
-                            engine.nodeId);
+                case CpgMessages.LOCAL_GET -> {
+                    final boolean enables = request.byteSize() == CpgMessages.ENABLE_LENGTH && !engine.isCorosync;
+                    hasDatagrams |= enables;
+                    final int length =
+                            enables ? CpgMessages.ENABLE_RESPONSE_LENGTH : CpgMessages.LOCAL_GET_RESPONSE_LENGTH;
+                    Marshal.putInt(respond(length), CpgMessages.LOCAL_GET_NODE_ID, engine.nodeId);
+                }
+                case CpgMessages.DATAGRAM -> sendDatagram(request);
                 case CpgMessages.JOIN ->
                     respond(join(new String(
                             Marshal.getCpgName(request, CpgMessages.REQUEST_GROUP), StandardCharsets.UTF_8)));
@@ -547,9 +574,32 @@ public final class MemoryCluster {
             }
         }
 
+        @Override
+        void ringEnded() {
+            if (hasDatagrams && name != null) {
+                add(message(CpgMessages.RING_END_EVENT, ResponseHeader.LENGTH));
+            }
+        }
+
+        private void sendDatagram(final MemorySegment request) {
+            final int target = Marshal.getInt(request, CpgMessages.DATAGRAM_TARGET);
+            final int length = Marshal.getInt(request, CpgMessages.DATAGRAM_LENGTH);
+            final MemorySegment event = message(CpgMessages.DATAGRAM_EVENT, CpgMessages.DATAGRAM_EVENT_DATA + length);
+            Marshal.putInt(event, CpgMessages.DATAGRAM_EVENT_NODE_ID, engine.nodeId);
+            Marshal.putInt(event, CpgMessages.DATAGRAM_EVENT_PID, PID);
+            Marshal.putInt(event, CpgMessages.DATAGRAM_EVENT_LENGTH, length);
+            MemorySegment.copy(request, CpgMessages.DATAGRAM_DATA, event, CpgMessages.DATAGRAM_EVENT_DATA, length);
+            members(name).stream()
+                    .filter(member -> member.hasDatagrams && member.engine != engine && member.engine.nodeId == target)
+                    .forEach(member -> member.add(event));
+        }
+
         private CsError join(final String group) {
             if (members(group).stream().anyMatch(member -> member.engine == engine)) {
                 return CsError.EXIST;
+            }
+            if (engine.isRestarted) {
+                endRings();
             }
             name = group;
             if (engine.isRestarted) {

@@ -68,8 +68,25 @@ import java.lang.foreign.MemorySegment;
  *                                        192  u32        type
  *                                        200  n bytes    data
  * </pre>
- * A multicast request has no response. Source: corosync 3.1.7, {@code include/corosync/ipc_cpg.h}. Stateless and
- * thread-safe.
+ * A multicast request has no response. Source: corosync 3.1.7, {@code include/corosync/ipc_cpg.h}.
+ *
+ * <p>Gatun adds the following messages, whose u32 fields have no padding. A client enables them with a longer
+ * LOCAL_GET, and Gatun confirms that with a longer response. C corosync ignores the extra bytes, and sends the usual
+ * response. DATAGRAM has no response, and must not be sent without the confirmation.
+ * <pre>
+ *  request LOCAL_GET      4      24       16  u64        {@link #DATAGRAMS_MAGIC}
+ *  response LOCAL_GET     7      40       24  u32        node id
+ *  request DATAGRAM      13    24+n       16  u32        target node id
+ *                                         20  u32        n
+ *                                         24  n bytes    data
+ *  event DATAGRAM        64    40+n       24  u32        node id
+ *                                         28  u32        pid
+ *                                         32  u32        n
+ *                                         40  n bytes    data
+ *  event RING_END        65      24
+ * </pre>
+ * RING_END precedes the messages of each transitional configuration. The next TOTEM_CONFIGURATION is that of a later
+ * ring. Stateless and thread-safe.
  */
 public final class CpgMessages {
     public static final int JOIN = 0;
@@ -85,6 +102,7 @@ public final class CpgMessages {
     public static final int ZERO_COPY_FREE = 10;
     public static final int ZERO_COPY_EXECUTE = 11;
     public static final int PARTIAL_MULTICAST = 12;
+    public static final int DATAGRAM = 13;
 
     public static final int JOIN_RESPONSE = 0;
     public static final int LEAVE_RESPONSE = 1;
@@ -102,6 +120,24 @@ public final class CpgMessages {
     public static final int TOTEM_CONFIGURATION_EVENT = 13;
     public static final int PARTIAL_DELIVER_EVENT = 17;
     public static final int PARTIAL_MULTICAST_RESPONSE = 18;
+    public static final int DATAGRAM_EVENT = 64;
+    public static final int RING_END_EVENT = 65;
+
+    /** The value in a LOCAL_GET request that enables datagrams and RING_END: "GatnDgrm" in little-endian order. */
+    public static final long DATAGRAMS_MAGIC = 0x6d7267446e746147L;
+
+    public static final int ENABLE_MAGIC = 16;
+    public static final int ENABLE_LENGTH = 24;
+    public static final int ENABLE_RESPONSE_LENGTH = 40;
+    public static final int DATAGRAM_TARGET = 16;
+    public static final int DATAGRAM_LENGTH = 20;
+    public static final int DATAGRAM_DATA = 24;
+    public static final int DATAGRAM_EVENT_NODE_ID = 24;
+    public static final int DATAGRAM_EVENT_PID = 28;
+    public static final int DATAGRAM_EVENT_LENGTH = 32;
+    public static final int DATAGRAM_EVENT_DATA = 40;
+    /** Maximum length of a datagram's data in bytes. */
+    public static final int DATAGRAM_MAX = 8192;
 
     /** Offset of the group name in join, leave, membership and iteration requests. */
     public static final int REQUEST_GROUP = 16;
