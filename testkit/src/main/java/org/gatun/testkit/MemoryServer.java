@@ -223,6 +223,9 @@ final class MemoryServer implements ClientServer {
 
     /** Both ends of a connection, whose client runs as root. */
     private final class Connection implements ClientChannels, ClientSession {
+        /** The number of unread events that stands for a full event queue in shared memory. */
+        private static final int BACKLOG_EVENTS = 4096;
+
         private final int serviceId;
         private final int fd;
         private final Queue<MemorySegment> requests = new ArrayDeque<>();
@@ -320,6 +323,13 @@ final class MemoryServer implements ClientServer {
                 MemorySegment.copy(body, bodyOffset, event, headLength, bodyLength);
             }
             add(events, event);
+        }
+
+        @Override
+        public boolean isQueueing() {
+            synchronized (MemoryServer.this) {
+                return events.size() >= BACKLOG_EVENTS;
+            }
         }
 
         private void add(final Queue<MemorySegment> queue, final MemorySegment message) {

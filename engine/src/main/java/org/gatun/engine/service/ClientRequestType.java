@@ -12,7 +12,7 @@ import org.gatun.ipc.server.ClientSession;
  *     invalid
  * @param flowControlled whether the request is rejected with {@code CS_ERR_TRY_AGAIN} while the send queue is full or a
  *     synchronisation is in progress
- * @param hasResponse {@code false} for the one request that never gets a response, not even an error. A full
+ * @param hasResponse {@code false} for a request that never gets a response, not even an error. A full
  *     send queue does not reject it, but stops its client.
  */
 public record ClientRequestType(

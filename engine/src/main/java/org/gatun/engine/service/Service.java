@@ -58,6 +58,12 @@ public abstract class Service {
     /** Called for each transitional and regular configuration. A restarted node leaves in one and joins in the other. */
     public void membershipChanged(final int[] left, final int[] joined) {}
 
+    /** Called when a regular configuration ends, before the messages of the transitional one. */
+    public void ringEnded() {}
+
+    /** Called for each datagram that this service has sent on another member. The content is untrusted. */
+    public void onDatagram(final MessageReader datagram, final int nodeId) {}
+
     /** Called if clients must see no further messages of this node until the quorum of the next ring has been reported. */
     public void holdEvents() {}
 

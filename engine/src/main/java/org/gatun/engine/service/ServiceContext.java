@@ -136,6 +136,16 @@ public final class ServiceContext {
                 kind, GroupName.SERVICES, head.segment(), 0, head.length(), data, offset, length);
     }
 
+    /**
+     * Sends a datagram to this service on another member, outside the total order. It may be lost.
+     *
+     * @param head the first part, whose first four bytes are overwritten with the service id
+     */
+    public void sendDatagram(
+            final int nodeId, final MessageWriter head, final MemorySegment data, final long offset, final int length) {
+        manager.groups.sendDatagram(nodeId, head.putInt(0, service.id).segment(), head.length(), data, offset, length);
+    }
+
     /** Runs an action once after the next token visit, when the send queue has capacity again. */
     public void onNextToken(final Runnable action) {
         manager.afterToken.add(action);

@@ -206,7 +206,20 @@ public final class ServiceManager implements TotemGroupListener {
             members = newMembers;
             memberKeys.update(left, joined);
             synchroniser.onConfigurationChange(transitional, ringId, newMembers);
+            if (transitional) {
+                // Any synchronisation has just been aborted, so no service can report an earlier ring after this.
+                loaded().forEach(Service::ringEnded);
+            }
             loaded().forEach(service -> service.membershipChanged(left, joined));
+        }
+    }
+
+    @Override
+    public void onDatagram(final int nodeId, final MemorySegment datagram, final long offset, final int length) {
+        reader.wrap(datagram, offset, length);
+        final int id = length < Integer.BYTES ? -1 : reader.getInt(0);
+        if (id >= 0 && id < SERVICES_MAX && services[id] != null) {
+            services[id].service.onDatagram(reader, nodeId);
         }
     }
 

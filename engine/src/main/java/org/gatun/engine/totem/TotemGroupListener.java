@@ -30,6 +30,9 @@ public interface TotemGroupListener {
      */
     void onUnacknowledgedMessages();
 
+    /** Delivers a datagram of another member, outside the total order. The bytes are valid only during the call. */
+    default void onDatagram(final int nodeId, final MemorySegment datagram, final long offset, final int length) {}
+
     /** Called at the end of the first token visit after {@link TotemGroupSender#requestTokenCallback}. */
     void onTokenSent();
 }

@@ -27,6 +27,13 @@ public interface TotemGroupSender {
             long bodyOffset,
             int bodyLength);
 
+    /**
+     * Sends a head and a body as one datagram to another member, at once and outside the total order. It is dropped
+     * under back pressure, if the node is not a member, or if it exceeds 8,448 bytes.
+     */
+    void sendDatagram(
+            int nodeId, MemorySegment head, int headLength, MemorySegment body, long bodyOffset, int bodyLength);
+
     /** Reports that service synchronisation has completed on all members, so that ordinary messages may flow again. */
     void synchronisationComplete();
 

@@ -94,6 +94,22 @@ public final class TestRing {
         }
 
         @Override
+        public void sendDatagram(
+                final int target,
+                final MemorySegment head,
+                final int headLength,
+                final MemorySegment body,
+                final long bodyOffset,
+                final int bodyLength) {
+            final MemorySegment bytes = MemorySegment.ofArray(new byte[headLength + bodyLength]);
+            MemorySegment.copy(head, 0, bytes, 0, headLength);
+            MemorySegment.copy(body, bodyOffset, bytes, headLength, bodyLength);
+            if (target != nodeId && Arrays.stream(members).anyMatch(member -> member == target)) {
+                nodes.get(target).listener.onDatagram(nodeId, bytes, 0, headLength + bodyLength);
+            }
+        }
+
+        @Override
         public int reserve(final int bodyBytes) {
             if (bodyBytes > 4 << 20) {
                 return -1;

@@ -22,6 +22,7 @@ public final class TestSession implements ClientSession {
     private boolean discard;
     private long discarded;
     private boolean closed;
+    private boolean isQueueing;
 
     public TestSession(final int pid) {
         this(pid, 0);
@@ -91,6 +92,15 @@ public final class TestSession implements ClientSession {
     @Override
     public void close() {
         closed = true;
+    }
+
+    @Override
+    public boolean isQueueing() {
+        return isQueueing;
+    }
+
+    public void setQueueing(final boolean queueing) {
+        isQueueing = queueing;
     }
 
     public boolean isClosed() {

@@ -29,6 +29,11 @@ public interface ClientSession {
     void event(
             MemorySegment head, long headOffset, int headLength, MemorySegment body, long bodyOffset, int bodyLength);
 
+    /** Returns whether the client reads so slowly that its events are being queued. */
+    default boolean isQueueing() {
+        return false;
+    }
+
     /** Closes the connection. */
     void close();
 }

@@ -116,6 +116,7 @@ public abstract class IpcConnection implements ClientSession {
     }
 
     /** Returns whether events are waiting in the overflow queue. */
+    @Override
     public final boolean isQueueing() {
         return !overflow.isEmpty();
     }

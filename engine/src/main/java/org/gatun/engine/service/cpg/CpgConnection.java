@@ -25,6 +25,8 @@ final class CpgConnection {
     boolean isFinalised;
     /** Whether {@link CpgEventGate} queues the events of this client. */
     boolean isHeld;
+    /** Whether the client has enabled datagrams and the end-of-ring marker. */
+    boolean hasDatagrams;
     /** Whether the last join has requested the initial ring configuration. */
     boolean wantsInitialTotemConfiguration;
     /** Whether the initial ring configuration has been sent, which happens once per connection. */

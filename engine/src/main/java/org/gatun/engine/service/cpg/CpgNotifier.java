@@ -6,6 +6,7 @@ import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.ResponseHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,6 +78,21 @@ final class CpgNotifier {
         for (final CpgConnection connection : connections) {
             if (connection.wantsInitialTotemConfiguration && !connection.hasInitialTotemConfiguration) {
                 sendTotemConfiguration(connection);
+                connection.hasInitialTotemConfiguration = true;
+            }
+        }
+    }
+
+    /**
+     * Sends the end-of-ring marker. Clients that have not joined get it too, because a join may complete in the
+     * transitional configuration.
+     */
+    void ringEnded() {
+        writer.begin(ResponseHeader.LENGTH);
+        for (final CpgConnection connection : connections) {
+            if (connection.hasDatagrams) {
+                send(connection, CpgMessages.RING_END_EVENT);
+                // The next synchronisation reports the ring. An earlier report would end the client's discarding.
                 connection.hasInitialTotemConfiguration = true;
             }
         }

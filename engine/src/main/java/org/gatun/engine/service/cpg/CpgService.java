@@ -52,6 +52,7 @@ public final class CpgService extends Service {
 
     private ServiceContext context;
     private CpgSender sender;
+    private CpgDatagrams datagrams;
     private BlockingTaskExecutor background;
     private long connectionCount;
 
@@ -64,6 +65,7 @@ public final class CpgService extends Service {
         context = serviceContext;
         background = context.control().background("client-files");
         sender = new CpgSender(context, times);
+        datagrams = new CpgDatagrams(context, groups);
         final ProcessListSync exchange = new ProcessListSync(context, groups, notifier);
         final CpgDelivery delivery = new CpgDelivery(context, groups, gate, notifier, exchange, times);
         context.onSynchronisation(exchange);
@@ -81,7 +83,7 @@ public final class CpgService extends Service {
                 flowControlled(CpgMessages.LEAVE_LENGTH, (session, request) -> leave(session)),
                 new ClientRequestType(this::multicast, CpgMessages.MULTICAST_DATA, true, false),
                 unthrottled(CpgMessages.MEMBERSHIP_GET_LENGTH, this::membershipGet),
-                unthrottled(0, (session, request) -> localGet(session)),
+                unthrottled(0, this::localGet),
                 unthrottled(CpgMessages.ITERATION_INITIALISE_LENGTH, iterations::initialise),
                 unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH, iterations::next),
                 unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH, iterations::finalise),
@@ -89,7 +91,8 @@ public final class CpgService extends Service {
                 flowControlled(CpgMessages.ALLOC_LENGTH, this::zeroCopyAlloc),
                 flowControlled(CpgMessages.FREE_LENGTH, this::zeroCopyFree),
                 flowControlled(CpgMessages.EXECUTE_LENGTH, this::zeroCopyExecute),
-                flowControlled(CpgMessages.PARTIAL_DATA, this::partialMulticast));
+                flowControlled(CpgMessages.PARTIAL_DATA, this::partialMulticast),
+                new ClientRequestType(this::sendDatagram, CpgMessages.DATAGRAM_DATA, false, false));
     }
 
     /** Returns the sampled latency from sending a local client's message to its delivery on this node. */
@@ -101,6 +104,16 @@ public final class CpgService extends Service {
     public Stream<GroupRate> rates() {
         return groups.all()
                 .map(group -> group.traffic.rate(group.name, context.timers().nowNs()));
+    }
+
+    @Override
+    public void ringEnded() {
+        notifier.ringEnded();
+    }
+
+    @Override
+    public void onDatagram(final MessageReader datagram, final int nodeId) {
+        datagrams.onDatagram(datagram, nodeId);
     }
 
     @Override
@@ -236,8 +249,15 @@ public final class CpgService extends Service {
         writer.reply(session, CpgMessages.MEMBERSHIP_RESPONSE, CsError.OK);
     }
 
-    private void localGet(final ClientSession session) {
-        writer.begin(CpgMessages.LOCAL_GET_RESPONSE_LENGTH)
+    private void sendDatagram(final ClientSession session, final MessageReader request) {
+        datagrams.send(connection(session), request);
+    }
+
+    private void localGet(final ClientSession session, final MessageReader request) {
+        final boolean enables = request.length() >= CpgMessages.ENABLE_LENGTH
+                && request.getLong(CpgMessages.ENABLE_MAGIC) == CpgMessages.DATAGRAMS_MAGIC;
+        connection(session).hasDatagrams |= enables;
+        writer.begin(enables ? CpgMessages.ENABLE_RESPONSE_LENGTH : CpgMessages.LOCAL_GET_RESPONSE_LENGTH)
                 .putInt(CpgMessages.LOCAL_GET_NODE_ID, context.localNodeId())
                 .reply(session, CpgMessages.LOCAL_GET_RESPONSE, CsError.OK);
     }

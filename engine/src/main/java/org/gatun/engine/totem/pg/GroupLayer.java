@@ -13,6 +13,7 @@ import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
+import org.gatun.engine.totem.srp.membership.DatagramExchange;
 import org.gatun.engine.totem.srp.ordering.McastSender.SendQueue;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingListener;
@@ -46,6 +47,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     private final SegmentView bodyView = new SegmentView();
     private final FragmentResendBuffer interrupted = new FragmentResendBuffer();
     private SingleRing ring;
+    private DatagramExchange datagrams;
     private TotemGroupListener services;
     private MessagePacker packer;
     private MessageUnpacker unpacker;
@@ -87,6 +89,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     public void bind(final SingleRing singleRing, final TotemGroupListener listener, final RingCounters counters) {
         ring = singleRing;
         services = listener;
+        datagrams = ring.exchangeDatagrams(listener);
         ring.sender().setPacketHandlers(interrupted, new PacketFragmenter());
         packer = new MessagePacker(ring.sender(), packetMax);
         unpacker = new MessageUnpacker(listener, counters);
@@ -166,6 +169,17 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
         } catch (final RuntimeException e) {
             throw new RingCorruptionError(e);
         }
+    }
+
+    @Override
+    public void sendDatagram(
+            final int nodeId,
+            final MemorySegment head,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        datagrams.send(nodeId, head, headLength, body, bodyOffset, bodyLength);
     }
 
     @Override

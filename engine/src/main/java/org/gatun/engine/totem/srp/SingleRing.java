@@ -8,10 +8,12 @@ import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
+import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
+import org.gatun.engine.totem.srp.membership.DatagramExchange;
 import org.gatun.engine.totem.srp.membership.JoinHandler;
 import org.gatun.engine.totem.srp.membership.Membership;
 import org.gatun.engine.totem.srp.membership.Recovery;
@@ -71,6 +73,7 @@ public final class SingleRing implements TransportListener {
     private final Frame inspected = new Frame();
     private ReportExchange history;
     private ReportExchange links;
+    private DatagramExchange datagrams;
     private boolean begun;
     private boolean started;
     private boolean gatherForced;
@@ -177,6 +180,11 @@ public final class SingleRing implements TransportListener {
                     case ExtensionEnvelope.LINKS_REQUEST, ExtensionEnvelope.LINKS_REPLY -> {
                         if (links != null) {
                             links.onFrame(frame, nowNs);
+                        }
+                    }
+                    case ExtensionEnvelope.DATAGRAM -> {
+                        if (datagrams != null) {
+                            datagrams.onFrame(frame);
                         }
                     }
                     case ExtensionEnvelope.SEGMENT -> {
@@ -340,6 +348,12 @@ public final class SingleRing implements TransportListener {
         // Monitoring polls these, so they are limited to 16 kbit/s.
         links = new ReportExchange(ring, ExtensionEnvelope.LINKS_REQUEST, 2000, listener);
         return links;
+    }
+
+    /** Makes this node take part in the exchange of datagrams, which it ignores otherwise. */
+    public DatagramExchange exchangeDatagrams(final TotemGroupListener listener) {
+        datagrams = new DatagramExchange(ring, listener);
+        return datagrams;
     }
 
     /** Returns the sender, through which the group layer queues its packets. */

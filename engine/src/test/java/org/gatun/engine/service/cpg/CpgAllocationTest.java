@@ -76,6 +76,19 @@ final class CpgAllocationTest {
         }
 
         @Override
+        public void sendDatagram(
+                final int nodeId,
+                final MemorySegment head,
+                final int headLength,
+                final MemorySegment body,
+                final long bodyOffset,
+                final int bodyLength) {
+            MemorySegment.copy(head, 0, buffer, 5, headLength);
+            MemorySegment.copy(body, bodyOffset, buffer, 5 + headLength, bodyLength);
+            manager.onDatagram(1, buffer, 5, headLength + bodyLength);
+        }
+
+        @Override
         public int reserve(final int bodyBytes) {
             return 1;
         }
@@ -123,6 +136,20 @@ final class CpgAllocationTest {
             join(loop, collidingName(i));
         }
         assertSendsWithoutAllocation(loop, collidingName(0));
+    }
+
+    @Test
+    void shouldAllocateNothingPerDatagram() {
+        final LoopbackRing loop = startRing();
+        final TestSession session = join(loop, "group");
+        final MemorySegment enable = CpgClient.enableRequest();
+        loop.manager.dispatcher().request(CpgService.ID, session, enable, 0, CpgMessages.ENABLE_LENGTH);
+        session.discardEvents();
+        final MemorySegment datagram = Arena.ofAuto().allocate(CpgMessages.DATAGRAM_DATA + 4);
+        datagram.copyFrom(CpgClient.datagramRequest(1, "vote", 4));
+        send(loop, session, datagram);
+        AllocationAssertions.assertNone(() -> send(loop, session, datagram));
+        assertTrue(session.discarded() > MESSAGES);
     }
 
     /** Returns one of many names that have the same {@code ByteBuffer} hash code. */

@@ -68,6 +68,34 @@ final class CpgClient {
         return error(response);
     }
 
+    CpgClient enableDatagrams() {
+        if (call(enableRequest()).byteSize() != CpgMessages.ENABLE_RESPONSE_LENGTH) {
+            throw new AssertionError("not confirmed");
+        }
+        return this;
+    }
+
+    static MemorySegment enableRequest() {
+        final MemorySegment request = allocate(CpgMessages.ENABLE_LENGTH);
+        RequestHeader.put(request, 0, CpgMessages.LOCAL_GET, CpgMessages.ENABLE_LENGTH);
+        Marshal.putLong(request, CpgMessages.ENABLE_MAGIC, CpgMessages.DATAGRAMS_MAGIC);
+        return request;
+    }
+
+    void datagram(final int target, final String text, final int declaredLength) {
+        node.request(CpgService.ID, session, datagramRequest(target, text, declaredLength));
+    }
+
+    static MemorySegment datagramRequest(final int target, final String text, final int declaredLength) {
+        final byte[] data = bytes(text);
+        final MemorySegment request = allocate(CpgMessages.DATAGRAM_DATA + data.length);
+        RequestHeader.put(request, 0, CpgMessages.DATAGRAM, (int) request.byteSize());
+        Marshal.putInt(request, CpgMessages.DATAGRAM_TARGET, target);
+        Marshal.putInt(request, CpgMessages.DATAGRAM_LENGTH, declaredLength);
+        MemorySegment.copy(data, 0, request, ValueLayout.JAVA_BYTE, CpgMessages.DATAGRAM_DATA, data.length);
+        return request;
+    }
+
     CsError finalise() {
         final MemorySegment request = allocate(RequestHeader.LENGTH);
         RequestHeader.put(request, 0, CpgMessages.FINALISE, RequestHeader.LENGTH);
@@ -132,6 +160,15 @@ final class CpgClient {
     }
 
     private static String text(final MemorySegment event) {
+        if (ResponseHeader.id(event, 0) == CpgMessages.RING_END_EVENT) {
+            return "ring end";
+        }
+        if (ResponseHeader.id(event, 0) == CpgMessages.DATAGRAM_EVENT) {
+            final int length = Marshal.getInt(event, CpgMessages.DATAGRAM_EVENT_LENGTH);
+            return "datagram " + Marshal.getInt(event, CpgMessages.DATAGRAM_EVENT_NODE_ID) + ':'
+                    + Marshal.getInt(event, CpgMessages.DATAGRAM_EVENT_PID) + ' '
+                    + data(event, CpgMessages.DATAGRAM_EVENT_DATA, length);
+        }
         final String group = name(event, CpgMessages.EVENT_GROUP);
         return switch (ResponseHeader.id(event, 0)) {
             case CpgMessages.CONFIGURATION_EVENT -> {

@@ -42,6 +42,8 @@ public final class ExtensionEnvelope {
     public static final int ACKNOWLEDGEMENT = 14;
     /** Envelope type whose body is a link-state probe. */
     public static final int PROBE = 15;
+    /** Envelope type whose body is a service's datagram to one member: u32 service id, then the service's fields. */
+    public static final int DATAGRAM = 16;
 
     static final int HEADER_LENGTH = 8;
     /** Offset of the body in an envelope that is a frame of its own. */
