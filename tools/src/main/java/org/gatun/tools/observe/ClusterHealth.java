@@ -127,6 +127,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
         assessment.checkAddressChanges();
         assessment.checkQuorumSettings();
         assessment.problems().addAll(ConfigDrift.of(state));
+        assessment.problems().addAll(ReplicaHealth.of(state));
         if (state.isCryptoChangePending()) {
             assessment.add(Severity.WARNING, "key-rotation-pending", KEY_ROTATION_PENDING);
         }

@@ -20,6 +20,7 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.Cpg;
+import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.CsException;
 import org.gatun.client.Quorum;
 import org.gatun.client.QuorumListener;
@@ -45,8 +46,8 @@ public final class EngineSnapshotReader implements AutoCloseable {
         /** Only the remaining statistics, of knet and the clients. */
         NONE,
         /**
-         * The process groups and the links of all members, but no client statistics. A read takes half a second if some
-         * members do not reply.
+         * The process groups, the replicas' keys and the links of all members, but no client statistics. A read takes
+         * half a second if some members do not reply.
          */
         CLUSTER,
         /**
@@ -268,16 +269,26 @@ public final class EngineSnapshotReader implements AutoCloseable {
             if (extra == Extra.CLUSTER) {
                 collectLinks(stats, nodes);
             }
-            return new EngineState(
-                    atNs,
-                    state,
-                    stats,
-                    ring,
-                    isQuorate,
-                    nodes,
-                    local,
-                    infos,
-                    groups == null ? List.of() : groups.processes());
+            final List<CpgIterationEntry> processes = groups == null ? List.of() : readGroups(state);
+            return new EngineState(atNs, state, stats, ring, isQuorate, nodes, local, infos, processes);
+        }
+
+        /**
+         * Returns the members of all groups, and adds the replicas' keys to the settings. If the engine refuses, the
+         * snapshot has neither, because the keys alone would show all replicas as missing.
+         */
+        private List<CpgIterationEntry> readGroups(final Map<String, CmapValue> state) throws CsException {
+            try {
+                final List<CpgIterationEntry> processes = groups.processes();
+                state.putAll(read(settings, List.of(ReplicaHealth.PREFIX)));
+                return processes;
+            } catch (final CsException e) {
+                // The user's quota of iterations is exhausted.
+                if (e.error() != CsError.NO_MEMORY) {
+                    throw e;
+                }
+                return List.of();
+            }
         }
 
         private Map<String, CmapValue> readLinks(final Map<String, CmapValue> state) throws CsException {

@@ -1,0 +1,108 @@
+package org.gatun.tools.observe;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.gatun.ReplicaStatus.Phase;
+import org.gatun.client.CpgIterationEntry;
+import org.gatun.tools.observe.ClusterHealth.Problem;
+import org.gatun.tools.observe.ClusterHealth.Severity;
+import org.gatun.tools.text.TerminalText;
+
+/**
+ * The last status that a local replica has written to cmap. The key outlives the process, so only the members of the
+ * group show which replicas are running. Any client can write such a key. Immutable.
+ *
+ * @param diverged the nodes whose command outcomes differ from the local replica's
+ */
+record ReplicaHealth(String key, Phase phase, List<Integer> voters, List<Integer> diverged, String group) {
+    /** The prefix of the keys, and of the group names. */
+    static final String PREFIX = "replica.";
+
+    private static final Pattern KEY = Pattern.compile("replica\\.[\\w-]+");
+    private static final Pattern VALUE =
+            Pattern.compile("(\\w+) voters=([\\d,]*) diverged=([\\d,]*) group=(replica\\..{1,120})", Pattern.DOTALL);
+
+    /** Returns the problems of all replicas that have a valid key. */
+    static List<Problem> of(final EngineState state) {
+        return state.settings().tailMap(PREFIX).keySet().stream()
+                .flatMap(key -> parse(key, state.text(key)).stream())
+                .flatMap(replica -> replica.problems(state).stream())
+                .toList();
+    }
+
+    private static Optional<ReplicaHealth> parse(final String key, final String text) {
+        final Matcher value = VALUE.matcher(text);
+        if (!KEY.matcher(key).matches() || !value.matches()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new ReplicaHealth(
+                    key, Phase.valueOf(value.group(1)), ids(value.group(2)), ids(value.group(3)), value.group(4)));
+        } catch (final IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static List<Integer> ids(final String list) {
+        final Stream<String> ids = list.isEmpty() ? Stream.empty() : Stream.of(list.split(",", -1));
+        return ids.map(Integer::parseUnsignedInt).distinct().toList();
+    }
+
+    private List<Problem> problems(final EngineState state) {
+        final Set<Integer> running = state.processes().stream()
+                .filter(process -> process.groupName().equals(group))
+                .map(CpgIterationEntry::nodeId)
+                .collect(Collectors.toSet());
+        if (phase == Phase.CLOSED && running.isEmpty()) {
+            return List.of();
+        }
+        final List<Integer> missing =
+                voters.stream().filter(id -> !running.contains(id)).toList();
+        final List<Integer> local = List.of(state.localNodeId());
+        final boolean isLocalRunning = running.containsAll(local);
+        final boolean hasMajority = missing.isEmpty() || 2 * missing.size() < voters.size();
+        final List<Problem> problems = new ArrayList<>();
+        if (!missing.isEmpty()) {
+            final String text = "is not running on %s. Start it there"
+                    + (isLocalRunning ? "" : ". If it is retired, run corosync-cmapctl -d " + key);
+            problems.add(
+                    hasMajority
+                            ? problem(state, Severity.WARNING, "missing", text, missing)
+                            : problem(state, Severity.CRITICAL, "no-quorum", "has no quorum: it " + text, missing));
+        }
+        if (isLocalRunning && phase == Phase.NO_QUORUM && hasMajority && !voters.isEmpty()) {
+            final String text = "has no quorum on %s: too few voters hold the state. Check the replicas' logs";
+            problems.add(problem(state, Severity.CRITICAL, "no-quorum", text, local));
+        } else if (isLocalRunning && phase == Phase.STATE_LOST && !voters.isEmpty()) {
+            final String text = "reports a lost state on %s. Recover it from a survivor or a backup";
+            problems.add(problem(state, Severity.CRITICAL, "state-lost", text, local));
+        } else if (isLocalRunning && phase == Phase.TRANSFER_FAILED) {
+            final String text = "cannot transfer its state on %s. Check its log and its disk";
+            problems.add(problem(state, Severity.WARNING, "transfer-failed", text, local));
+        }
+        if (!diverged.isEmpty()) {
+            final String text = "has other command outcomes on %s than here. Make its state machine deterministic, "
+                    + "and rebuild the wrong copy";
+            problems.add(problem(state, Severity.WARNING, "diverged", text, diverged));
+        }
+        return List.copyOf(problems);
+    }
+
+    private Problem problem(
+            final EngineState state,
+            final Severity severity,
+            final String kind,
+            final String format,
+            final List<Integer> nodes) {
+        final String name = TerminalText.printable(group.substring(PREFIX.length()));
+        final String labels =
+                TerminalText.someOf(nodes.stream().map(state::label).toList());
+        return new Problem(severity, "replica-" + kind, "replica " + name + ' ' + format.formatted(labels), nodes);
+    }
+}
