@@ -306,7 +306,8 @@
             <version>1.8.0</version>
             <configuration>
               <flattenMode>ossrh</flattenMode>
-              <pomElements><dependencyManagement>interpolate</dependencyManagement><profiles>remove</profiles></pomElements>
+              <!-- Plain interpolate does not resolve the properties that the BOM inherits. -->
+              <pomElements><dependencyManagement>extended_interpolate</dependencyManagement><profiles>remove</profiles></pomElements>
               <updatePomFile>false</updatePomFile>
               <outputDirectory>${project.build.directory}</outputDirectory>
               <flattenedPomFilename>${project.build.finalName}.pom</flattenedPomFilename>

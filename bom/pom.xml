@@ -6,8 +6,8 @@
   <artifactId>gatun-bom</artifactId>
   <packaging>pom</packaging>
   <name>gatun-bom</name>
-  <description>The versions of Gatun's artifacts, for import into dependencyManagement</description>
-  <!-- bin/release publishes exactly these modules. Each needs a name and a description of its own. -->
+  <description>The versions of Gatun's artifacts and of RocksDB, for import into dependencyManagement</description>
+  <!-- bin/release publishes exactly these org.gatun modules. Each needs a name and a description of its own. -->
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>org.gatun</groupId><artifactId>gatun-client</artifactId><version>${project.version}</version></dependency>
@@ -18,6 +18,7 @@
       <dependency><groupId>org.gatun</groupId><artifactId>gatun-replica</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.gatun</groupId><artifactId>gatun-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.gatun</groupId><artifactId>gatun-testkit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 </project>

@@ -53,7 +53,9 @@ class ReleaseTest {
             <groupId>org.gatun</groupId><artifactId>gatun-bom</artifactId><version>%s</version>
             <type>pom</type><scope>import</scope>
           </dependency></dependencies></dependencyManagement>
-          <dependencies>%s</dependencies>
+          <dependencies>
+            <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>%s
+          </dependencies>
           <build><plugins>
             <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
             <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
