@@ -54,7 +54,11 @@ final class SpinModelTest {
         "reservation, -DN=4 -DMAX=2 -DPROGRESS",
         "uniform,     -DN=3 -DMAX=4",
         "uniform,     -DN=4 -DMAX=3",
-        "uniform,     -DN=5 -DMAX=2"
+        "uniform,     -DN=5 -DMAX=2",
+        "replica,     ''",
+        "replacement, -DN=3",
+        "replacement, -DN=4 -DEPOCHS=4",
+        "replacement, -DN=4 -DEPOCHS=3 -DREPLACEABLE=2 -DMAJORITY_ACTIVATES"
     })
     void shouldFindNoErrorInLargerModel(final String model, final String switches) {
         assertVerified(verify(model, switches, "-O1"));
@@ -106,6 +110,23 @@ final class SpinModelTest {
         assertTrue(
                 report.lines().anyMatch(line -> line.contains("assertion violated") && line.contains(assertion)),
                 report);
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({
+        "replica,     -DBUG_NO_MARKER",
+        "replica,     -DBUG_VOTE_BEFORE_SYNC",
+        "replica,     -DBUG_LONGEST_LOG",
+        "replica,     -DBUG_STAMP_FIRST",
+        "replacement, -DBUG_ANY_MAJORITY_ACTIVATES",
+        "replacement, -DBUG_DIRECTORY_IGNORED",
+        "replacement, -DBUG_MARKED_PROMISE_COUNTS",
+        "replacement, -DBUG_MARK_NOT_INHERITED",
+        "replacement, -DN=4 -DEPOCHS=3 -DREPLACEABLE=2"
+    })
+    void shouldFindLostCommandForKnownReplicaBug(final String model, final String switches) {
+        shouldFindCounterexampleForKnownBug(model, switches, model.equals("replica") ? "committed" : "isCommitted");
     }
 
     /** Generates, compiles and runs the verifier, and returns its report. */
