@@ -68,14 +68,14 @@ public interface Gatun extends AutoCloseable {
      * @param machine the state machine in its initial state, which must be the same on all replicas. Pass a new one to
      *     each call, even after a failure: a call into the former one may still be running
      * @throws GatunException FAILED_OPERATION if the state transfer or the state machine fails, or
-     *     {@code java.io.tmpdir} is not writable; see also {@link #join}
+     *     {@code java.io.tmpdir} is not writable; NOT_SUPPORTED if this node runs C corosync; see also {@link #join}
      * @throws IllegalStateException if called from a listener, or if {@code gatun-replica} is missing
      */
     default Replica replicate(final String name, final StateMachine machine) {
         return replicate(name, machine, ReplicaOptions.defaults());
     }
 
-    /** Starts a replica like {@link #replicate(String, StateMachine)}, with a custom policy for network partitions. */
+    /** Starts a replica like {@link #replicate(String, StateMachine)}, with another number of voters. */
     default Replica replicate(final String name, final StateMachine machine, final PartitionPolicy policy) {
         return replicate(name, machine, ReplicaOptions.defaults().withPolicy(policy));
     }
@@ -84,7 +84,8 @@ public interface Gatun extends AutoCloseable {
      * Starts a replica like {@link #replicate(String, StateMachine)}, with custom settings.
      *
      * @throws GatunException additionally TIMEOUT after the {@linkplain ReplicaOptions#withStartTimeout start timeout};
-     *     FAILED_OPERATION if the directory is not writable, in use, damaged, or that of another replica or node
+     *     FAILED_OPERATION if the directory is not writable, in use, damaged, missing, outdated, or that of another
+     *     replica, node or cluster
      */
     Replica replicate(String name, StateMachine machine, ReplicaOptions options);
 

@@ -2,26 +2,29 @@ package org.gatun;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.zip.GZIPInputStream;
 
 /**
  * One replica of a replicated state machine; see {@link Gatun#replicate(String, StateMachine)}. Thread-safe, but the
  * state machine must not call the blocking methods.
  *
  * <p>Commands and reads are linearizable: a command takes effect at one instant between its call and its return, and a
- * read sees every command that returned before it was called. With the default policy,
- * {@link PartitionPolicy#majority}, calls block unless a majority of the voters run a reachable replica that holds the
+ * read sees every command that returned before it was called. Calls block unless a majority of the voters run a reachable replica that holds the
  * state.
  *
  * <p>The state is in memory, unless the replicas have a {@linkplain ReplicaOptions#withDirectory directory}. At the
  * first start there is none, and it is lost if a majority of the voters lose it at the same time. Once every voter runs
  * a replica, calls then throw {@link StateLostException} until the application calls {@link #initialize} or one of the
  * {@code recover} methods on any one replica. These methods block like {@link #awaitReady()}. They never replace a
- * state that is intact, so several replicas may call them concurrently.
+ * state that is intact: those that would have to do so throw.
  *
  * <p>The state machine and the queries run on a thread of their own. While it is busy, calls on this replica wait, but
  * other replicas do not. The message of a TIMEOUT names what the call was waiting for.
@@ -83,10 +86,10 @@ public interface Replica extends AutoCloseable {
     }
 
     /**
-     * Performs a linearizable read.
+     * Performs a linearizable read. It needs a majority, but writes nothing to disk.
      *
      * @param query reads the state machine, which does not change while it runs. It runs on the state machine's thread,
-     *     possibly more than once, and its exceptions are thrown to the caller
+     *     and its exceptions are thrown to the caller
      * @return the result of the query
      * @throws GatunException see {@link #submit(byte[])}
      */
@@ -100,6 +103,40 @@ public interface Replica extends AutoCloseable {
      * @throws GatunException additionally TIMEOUT if there was no result in time; the query may still be running
      */
     <T> T read(Supplier<T> query, Duration timeout);
+
+    /**
+     * Reads this replica's state machine as it is, without contacting another. The result <b>may be stale</b>: by a
+     * tenth of the stall bound among connected replicas, and without limit in a minority. It includes every command whose
+     * result this replica has returned. Before the replica has a state, the query sees the initial one.
+     *
+     * @param query see {@link #read(Supplier)}
+     * @throws GatunException TIMEOUT if the state machine's thread is busy for that long; see also {@link #submit(byte[])}
+     */
+    <T> T readLocal(Supplier<T> query, Duration timeout);
+
+    /**
+     * Writes a backup that includes every command which returned before this call. Commands continue meanwhile, but
+     * results on this replica wait for {@link StateMachine#snapshot}. The file is that snapshot in the gzip format, and
+     * only this user can read it. It is replaced atomically, and is on disk when this method returns.
+     *
+     * @param timeout how long to wait for a majority and for the snapshot
+     * @throws IOException if the file cannot be written
+     * @throws GatunException FAILED_OPERATION if the snapshot fails; see also {@link #read(Supplier, Duration)}
+     */
+    void backup(Path file, Duration timeout) throws IOException;
+
+    /**
+     * Acts like {@link #recoverFromSnapshot(InputStream, Duration)} with a file that {@link #backup} has written. A damaged
+     * or truncated file is refused before anything changes.
+     *
+     * @throws IOException if the file cannot be opened, or is no backup
+     */
+    default void recoverFromBackup(final Path file, final Duration timeout) throws IOException {
+        try (InputStream raw = Files.newInputStream(file);
+                InputStream snapshot = new GZIPInputStream(raw, 1 << 16)) {
+            recoverFromSnapshot(snapshot, timeout);
+        }
+    }
 
     /**
      * Blocks until this replica holds the current state and counts towards the majority. In a rolling restart, wait for
@@ -136,8 +173,8 @@ public interface Replica extends AutoCloseable {
     void initialize(Duration timeout);
 
     /**
-     * Continues a lost state from the most recent copy that any reachable replica holds. If two states that both have a
-     * majority have met, the older one is continued.
+     * Continues a lost state from the most recent copy that any reachable replica holds. If the state is intact, that
+     * is the current one, so several replicas may call this concurrently.
      *
      * @throws StateLostException if there is no such copy
      */
@@ -156,7 +193,8 @@ public interface Replica extends AutoCloseable {
      * Replaces a lost state, and all its surviving copies, with a snapshot that the application has kept.
      *
      * @param snapshot what {@link StateMachine#snapshot} wrote. It is read to its end, but not closed
-     * @throws GatunException FAILED_OPERATION if the snapshot cannot be read or restored
+     * @throws GatunException EXIST if the state is intact or another recovery came first, in which cases the snapshot
+     *     was not used; FAILED_OPERATION if it cannot be read or restored
      */
     default void recoverFromSnapshot(final InputStream snapshot) {
         recoverFromSnapshot(snapshot, Duration.ofNanos(Long.MAX_VALUE));
@@ -169,7 +207,11 @@ public interface Replica extends AutoCloseable {
      */
     void recoverFromSnapshot(InputStream snapshot, Duration timeout);
 
-    /** Replaces a lost state, and all its surviving copies, with the state that this replica's machine started in. */
+    /**
+     * Replaces a lost state, and all its surviving copies, with the state that this replica's machine started in.
+     *
+     * @throws GatunException EXIST if the state is intact or another recovery came first
+     */
     default void recoverEmpty() {
         recoverEmpty(Duration.ofNanos(Long.MAX_VALUE));
     }
@@ -189,7 +231,7 @@ public interface Replica extends AutoCloseable {
      * @throws GatunException TIMEOUT, in which case the change may or may not take effect; BUSY if another call on this
      *     replica is in progress; see also
      *     {@link #submit(byte[])}
-     * @throws IllegalArgumentException if there are no nodes, or the policy does not require a majority
+     * @throws IllegalArgumentException if there are no nodes
      */
     void changeVoters(Set<Integer> nodeIds, Duration timeout);
 

@@ -4,28 +4,35 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a {@link Replica}. Immutable: each {@code with} method returns a changed copy. */
 public final class ReplicaOptions {
     private static final Duration MIN_STALL_BOUND = Duration.ofMillis(10);
     private static final ReplicaOptions DEFAULTS =
-            new ReplicaOptions(null, null, Duration.ofSeconds(1), Duration.ofNanos(Long.MAX_VALUE));
+            new ReplicaOptions(null, null, Duration.ofSeconds(1), Duration.ofNanos(Long.MAX_VALUE), false, Set.of());
 
     private final @Nullable PartitionPolicy policy;
     private final @Nullable Path directory;
     private final Duration stallBound;
     private final Duration startTimeout;
+    private final boolean isDirectoryReplaced;
+    private final Set<Long> skippedIndexes;
 
     private ReplicaOptions(
             final @Nullable PartitionPolicy policy,
             final @Nullable Path directory,
             final Duration stallBound,
-            final Duration startTimeout) {
+            final Duration startTimeout,
+            final boolean isDirectoryReplaced,
+            final Set<Long> skippedIndexes) {
         this.policy = policy;
         this.directory = directory;
         this.stallBound = stallBound;
         this.startTimeout = startTimeout;
+        this.isDirectoryReplaced = isDirectoryReplaced;
+        this.skippedIndexes = skippedIndexes;
     }
 
     /** Returns the settings for a state in memory, with a majority of the configured nodes as its quorum. */
@@ -33,30 +40,41 @@ public final class ReplicaOptions {
         return DEFAULTS;
     }
 
-    /** Sets the policy for network partitions. The default is {@link PartitionPolicy#majority} of all configured nodes. */
+    /** Sets the number of voters of a new state. The default is the number of configured nodes. */
     public ReplicaOptions withPolicy(final PartitionPolicy policy) {
-        return new ReplicaOptions(Objects.requireNonNull(policy), directory, stallBound, startTimeout);
+        return new ReplicaOptions(
+                Objects.requireNonNull(policy),
+                directory,
+                stallBound,
+                startTimeout,
+                isDirectoryReplaced,
+                skippedIndexes);
     }
 
     /**
      * Makes the replica durable: it votes for a command only when the command is on disk, and recovers its state at the
      * next start. Needs the artifact {@code org.rocksdb:rocksdbjni} at run time, whose module is {@code rocksdbjni}.
      *
-     * <p>The directory records what its node has promised the other voters. An outdated one can therefore lose
-     * committed commands: never restore it from a backup, and delete it if the node has since run this replica without
-     * it. An empty directory is safe.
+     * <p>The voters record which directory each of them uses. A replica with another one, an empty one, or an outdated
+     * copy stops with an error, and its directory stays as it is; see {@link #withReplacedDirectory}.
      *
-     * @param directory a directory on a local disk, for one replica of one node. It is created if it does not exist
+     * @param directory a directory on a local disk, for one replica of one node. It is created if it does not exist, but
+     *     its parent is not
      */
     public ReplicaOptions withDirectory(final Path directory) {
-        return new ReplicaOptions(policy, Objects.requireNonNull(directory), stallBound, startTimeout);
+        return new ReplicaOptions(
+                policy,
+                Objects.requireNonNull(directory),
+                stallBound,
+                startTimeout,
+                isDirectoryReplaced,
+                skippedIndexes);
     }
 
     /**
      * Sets how long a minority of hung replicas can delay the commands of the others. The default is one second. It
-     * should be the same on all replicas, and at least ten times the latency of a command. A leader that pauses for
-     * more than 40 % of it may be replaced, which restarts any state transfer. If the policy needs no majority, the delay
-     * can be four times the bound.
+     * should be the same on all replicas, and at least ten times the latency of a command. A replica that pauses for
+     * more than 40 % of it while it sends its state may be replaced as the source, which restarts the transfer.
      *
      * @throws IllegalArgumentException if the bound is less than 10 ms
      */
@@ -64,12 +82,47 @@ public final class ReplicaOptions {
         if (stallBound.compareTo(MIN_STALL_BOUND) < 0) {
             throw new IllegalArgumentException("stallBound must be at least 10 ms: " + stallBound);
         }
-        return new ReplicaOptions(policy, directory, stallBound, startTimeout);
+        return new ReplicaOptions(policy, directory, stallBound, startTimeout, isDirectoryReplaced, skippedIndexes);
     }
 
     /** Sets how long {@link Gatun#replicate} waits for the state before it throws TIMEOUT. The default is no limit. */
     public ReplicaOptions withStartTimeout(final Duration startTimeout) {
-        return new ReplicaOptions(policy, directory, stallBound, Objects.requireNonNull(startTimeout));
+        return new ReplicaOptions(
+                policy,
+                directory,
+                stallBound,
+                Objects.requireNonNull(startTimeout),
+                isDirectoryReplaced,
+                skippedIndexes);
+    }
+
+    /**
+     * Confirms that the directory with which this node has voted is lost for good, as after the failure of a disk. The
+     * replica then catches up and votes with its new directory, or without one. Set this for one start only: while it
+     * is set, a volume that is not mounted goes unnoticed. It never lets the data of another state be overwritten.
+     */
+    public ReplicaOptions withReplacedDirectory() {
+        return new ReplicaOptions(policy, directory, stallBound, startTimeout, true, skippedIndexes);
+    }
+
+    /**
+     * Makes the commands at these log indexes fail without a call of the state machine. This is the way out if a command
+     * makes {@link StateMachine#apply} throw an {@link Error} on every replica; the error message names the index. All
+     * replicas need the same indexes, or their states differ. Keep them set, because each start replays the log.
+     */
+    public ReplicaOptions withSkippedIndexes(final Set<Long> indexes) {
+        return new ReplicaOptions(
+                policy, directory, stallBound, startTimeout, isDirectoryReplaced, Set.copyOf(indexes));
+    }
+
+    /** Returns whether {@link #withReplacedDirectory} is set. */
+    public boolean isDirectoryReplaced() {
+        return isDirectoryReplaced;
+    }
+
+    /** Returns the value of {@link #withSkippedIndexes}, which is empty by default. */
+    public Set<Long> skippedIndexes() {
+        return skippedIndexes;
     }
 
     /** Returns the policy, or an empty value for the default. */

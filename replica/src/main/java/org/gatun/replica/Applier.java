@@ -2,6 +2,7 @@ package org.gatun.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -9,25 +10,44 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 import org.gatun.StateMachine;
 import org.gatun.replica.DeduplicationTable.Result;
+import org.gatun.replica.DeduplicationTable.Results;
 
 /** The state machine, and what is replicated with it. Confined to the applier thread, except where noted. */
 final class Applier {
+    /**
+     * The state at one moment.
+     *
+     * @param isDetached whether the content stays valid, on any thread, while further commands are applied
+     */
+    record Capture(Snapshot.Source content, boolean isDetached) {}
+
     static final String SNAPSHOT = "snapshot";
 
     private static final byte[] EMPTY_RESULT = new byte[0];
 
     private final StateMachine machine;
+    private final Set<Long> skippedIndexes;
+    private final CRC32C crc = new CRC32C();
     private DeduplicationTable results = new DeduplicationTable();
-    private Failures failures = Failures.NONE;
+    /** The epoch of the last entry. */
+    private long epochId;
+    /** The checksum of the outcomes in that epoch. It starts again with each, or no upgrade would end a difference. */
+    private long outcomes;
+    /** The checksum of all indexes that were skipped, with which {@link #outcomes} starts. */
+    private long skips;
+
     private volatile String call;
     private volatile boolean isClosed;
 
-    Applier(final StateMachine machine) {
+    Applier(final StateMachine machine, final Set<Long> skippedIndexes) {
         this.machine = machine;
+        this.skippedIndexes = skippedIndexes;
     }
 
     /** Returns the name of the call in progress, or {@code null}. Thread-safe. */
@@ -40,43 +60,67 @@ final class Applier {
         isClosed = true;
     }
 
-    Failures failures() {
-        return failures;
+    /**
+     * Applies the commands of an entry, except for duplicates and those that have overtaken an earlier one.
+     *
+     * @return the checksum of the outcomes so far
+     * @throws ReplicaFailure if the state machine has thrown an {@link Error}
+     */
+    long apply(final LogEntry entry) {
+        if (entry.end().epochId() != epochId) {
+            epochId = entry.end().epochId();
+            outcomes = skips;
+        }
+        final Batch batch = entry.batch();
+        final ByteBuffer commands = ByteBuffer.wrap(batch.commands());
+        final Results applied = results.begin(batch);
+        call = "apply";
+        for (int i = 0; i < batch.count(); i++) {
+            final int length = commands.getInt();
+            final byte[] command = new byte[Math.max(0, length)];
+            commands.get(command);
+            if (batch.firstNumber() + i == applied.next()) {
+                final Result result = length == Batch.NO_OP
+                        ? failure("was refused", null)
+                        : apply(entry.previousIndex() + 1 + i, command);
+                applied.add(result);
+                crc.reset();
+                crc.update(result.value());
+                // The text of an exception may depend on the JVM.
+                outcomes = Batch.mix(outcomes, result.isFailure() ? -1 : crc.getValue() + 1);
+            }
+        }
+        call = null;
+        return outcomes;
     }
 
-    /**
-     * Applies an entry, unless it is a duplicate or has overtaken an earlier one.
-     *
-     * @return the exception that the state machine has thrown, or {@code null}
-     */
-    Throwable apply(final long index, final LogEntry entry) {
+    private Result apply(final long index, final byte[] command) {
         if (isClosed) {
             throw new CancellationException();
         }
-        if (!results.isNext(entry)) {
-            return null;
+        if (!skippedIndexes.isEmpty() && skippedIndexes.contains(index)) {
+            skips = Batch.mix(skips, index);
+            return failure("was skipped", null);
         }
-        call = "apply";
         try {
-            final byte[] value =
-                    entry.command() == null ? null : machine.apply(index, ByteBuffer.wrap(entry.command()));
-            results.put(entry, new Result(Objects.requireNonNullElse(value, EMPTY_RESULT), false));
-            return null;
-        } catch (final VirtualMachineError | LinkageError e) {
-            // These depend on the JVM, not on the command.
-            throw e;
-        } catch (final Throwable e) {
-            failures = failures.plus(index);
-            results.put(entry, new Result(e.toString().getBytes(UTF_8), true));
-            return e;
-        } finally {
-            call = null;
+            final byte[] value = machine.apply(index, ByteBuffer.wrap(command));
+            return new Result(Objects.requireNonNullElse(value, EMPTY_RESULT), false, null);
+        } catch (final Exception e) {
+            return failure("threw " + e, e);
+        } catch (final Error e) {
+            throw new ReplicaFailure(
+                    "apply threw " + e + " at log index " + index + ". If that stops every replica, fix the cause, or"
+                            + " restart all of them with ReplicaOptions.withSkippedIndexes(Set.of(" + index + "L))",
+                    e);
         }
     }
 
-    /** Returns the result of an applied entry, or {@code null}. */
-    Result result(final long replica, final long number) {
-        return results.get(replica, number);
+    private static Result failure(final String text, final Exception cause) {
+        return new Result(("the command " + text).getBytes(UTF_8), true, cause);
+    }
+
+    Results results(final long replica) {
+        return results.of(replica);
     }
 
     /** Runs a query of the application. */
@@ -89,9 +133,24 @@ final class Applier {
         }
     }
 
-    /** Writes the state for {@link #restore}. */
-    void write(final OutputStream out) throws IOException {
-        writeHeader(out, failures, results);
+    /** Returns the state for {@link #restore}. */
+    Capture capture() throws IOException {
+        final ByteArrayOutputStream header = new ByteArrayOutputStream();
+        writeHeader(header, results, epochId, outcomes, skips);
+        final StateMachine.SnapshotWriter detached = machine.captureSnapshot().orElse(null);
+        return new Capture(
+                out -> {
+                    header.writeTo(out);
+                    if (detached == null) {
+                        writeMachine(out);
+                    } else {
+                        detached.writeTo(out);
+                    }
+                },
+                detached != null);
+    }
+
+    private void writeMachine(final OutputStream out) throws IOException {
         call = SNAPSHOT;
         try {
             machine.snapshot(out);
@@ -102,26 +161,26 @@ final class Applier {
 
     /** Writes what precedes the state machine's snapshot in a state to which no command has been applied. */
     static void writeEmptyHeader(final OutputStream out) throws IOException {
-        writeHeader(out, Failures.NONE, new DeduplicationTable());
+        writeHeader(out, new DeduplicationTable(), 0, 0, 0);
     }
 
-    private static void writeHeader(final OutputStream out, final Failures failures, final DeduplicationTable results)
+    private static void writeHeader(final OutputStream out, final DeduplicationTable results, final long... fields)
             throws IOException {
         final DataOutputStream data = new DataOutputStream(out);
-        data.writeLong(failures.count());
-        data.writeLong(failures.checksum());
         results.write(data);
+        for (final long field : fields) {
+            data.writeLong(field);
+        }
     }
 
     void restore(final InputStream in) throws IOException {
         final DataInputStream data = new DataInputStream(in);
-        failures = new Failures(data.readLong(), data.readLong());
         results = DeduplicationTable.read(data);
+        epochId = data.readLong();
+        outcomes = data.readLong();
+        skips = data.readLong();
         call = "restore";
-        try {
-            machine.restore(in);
-        } finally {
-            call = null;
-        }
+        machine.restore(in);
+        call = null;
     }
 }

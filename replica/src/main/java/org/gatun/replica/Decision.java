@@ -7,6 +7,7 @@ import org.gatun.Member;
  * The result of an election, as its coordinator announces it.
  *
  * @param start the position at which the epoch begins. If no epoch begins, the leader's position
+ * @param leader the member with the most up-to-date log, from which the others catch up
  */
 record Decision(Outcome outcome, LogPosition start, Member leader) {
     /** The order of the constants is part of the message format. */
@@ -21,11 +22,13 @@ record Decision(Outcome outcome, LogPosition start, Member leader) {
         RECOVER_FROM_SNAPSHOT,
         /** No epoch begins, because an absent voter may have committed commands that the others lack. */
         NO_QUORUM,
-        /** No epoch begins, because the replicas that have restarted may have been the only ones with some commands. */
-        STATE_LOST;
+        /** No epoch begins, because the replicas that have lost their data may have been the only ones with some. */
+        STATE_LOST,
+        /** No epoch begins, because the members hold different states, and it is unclear which is the right one. */
+        CONFLICT;
 
         boolean beginsEpoch() {
-            return this != NO_QUORUM && this != STATE_LOST;
+            return compareTo(NO_QUORUM) < 0;
         }
     }
 
@@ -50,16 +53,12 @@ record Decision(Outcome outcome, LogPosition start, Member leader) {
     }
 
     /**
-     * Returns whether a member at this position must get the leader's snapshot. If no epoch begins, members without a
-     * state get a copy, so that a rolling restart does not destroy the last one.
+     * Returns whether a member at this position must catch up. If no epoch begins, members without a state get a copy,
+     * so that a rolling restart does not destroy the last one.
      */
-    boolean needsSnapshot(final Member member, final LogPosition position) {
-        return switch (outcome) {
-            case CONTINUE -> !position.isAt(start);
-            case INITIALIZE -> !position.has(LogPosition.PRISTINE);
-            case RECOVER_FROM_SURVIVOR, RECOVER_FROM_SNAPSHOT -> !member.equals(leader);
-            case NO_QUORUM, STATE_LOST ->
-                !position.hasState() && !start.has(LogPosition.PRISTINE | LogPosition.UNCONFIRMED);
-        };
+    boolean needsTransfer(final Member member, final LogPosition position) {
+        return outcome.beginsEpoch()
+                ? !member.equals(leader) && !position.isAt(start)
+                : outcome != Outcome.CONFLICT && !position.hasState() && !start.has(LogPosition.PRISTINE);
     }
 }

@@ -17,62 +17,67 @@ final class DeduplicationTable {
     /**
      * The outcome of a command.
      *
-     * @param value what the state machine has returned, or the description of its exception in UTF-8
+     * @param value what the state machine has returned, or the description of the failure in UTF-8
+     * @param cause the exception if it was thrown in this process, or {@code null}
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Result(byte[] value, boolean isFailure) {}
+    record Result(byte[] value, boolean isFailure, Exception cause) {}
 
-    private static final class ReplicaResults {
-        private long lastApplied;
-        /** The results of consecutive commands, of which the last is {@link #lastApplied}. */
+    /** The results of consecutive commands of one replica. */
+    static final class Results {
         private final List<Result> retained = new ArrayList<>();
+        private long first;
+
+        /** Returns the number of the only command that may be applied. One that arrives too early will be resent. */
+        long next() {
+            return first + retained.size();
+        }
+
+        void add(final Result result) {
+            retained.add(result);
+        }
+
+        /** Returns a copy of the retained results from a number on. The last is that before {@link #next}. */
+        List<Result> from(final long number) {
+            return List.copyOf(retained.subList(Math.clamp(number - first, 0, retained.size()), retained.size()));
+        }
     }
 
-    /** Maximum number of replicas tracked. Every process that has exited leaves an entry with its last result. */
+    /** Maximum number of replicas tracked. Every process that has exited leaves an entry with its last results. */
     private static final int REPLICAS_MAX = 1000;
 
     /** Entries by replica id, least recently active first, which is the eviction order. */
-    private final SequencedMap<Long, ReplicaResults> replicas = new LinkedHashMap<>();
+    private final SequencedMap<Long, Results> replicas = new LinkedHashMap<>();
 
     /**
-     * Returns whether this is the next command to apply for its replica. A command that arrives too early will be
-     * resent. Commands before the replica's lowest pending number will not: they have completed, possibly in a
-     * partition whose state was discarded.
+     * Returns the results of a batch's replica, without those that it no longer needs. It will not resend such
+     * commands either, even if they were never applied: they have failed with the loss of a state.
      */
-    boolean isNext(final LogEntry entry) {
-        final ReplicaResults results = replicas.get(entry.replica());
-        return entry.number() == Math.max(entry.firstPending(), results == null ? 0 : results.lastApplied + 1);
-    }
-
-    void put(final LogEntry entry, final Result result) {
-        final ReplicaResults results = replicas.computeIfAbsent(entry.replica(), id -> new ReplicaResults());
-        replicas.putLast(entry.replica(), results);
+    Results begin(final Batch batch) {
+        final Results results = replicas.computeIfAbsent(batch.replica(), id -> new Results());
+        replicas.putLast(batch.replica(), results);
         if (replicas.size() > REPLICAS_MAX) {
             replicas.pollFirstEntry();
         }
-        results.lastApplied = entry.number();
-        results.retained.add(result);
-        final long obsolete = results.retained.size() - (entry.number() - entry.firstPending() + 1);
-        if (obsolete > 0) {
-            results.retained.subList(0, (int) obsolete).clear();
+        if (batch.firstPending() > results.first) {
+            results.retained
+                    .subList(0, (int) (Math.min(batch.firstPending(), results.next()) - results.first))
+                    .clear();
+            results.first = batch.firstPending();
         }
+        return results;
     }
 
-    /** Returns the result of an applied command, or {@code null} if there is none. */
-    Result get(final long replica, final long number) {
-        final ReplicaResults results = replicas.get(replica);
-        if (results == null || number > results.lastApplied) {
-            return null;
-        }
-        final long index = results.retained.size() - 1 - (results.lastApplied - number);
-        return index < 0 ? null : results.retained.get((int) index);
+    /** Returns the results of a replica, which may be empty. */
+    Results of(final long replica) {
+        return replicas.getOrDefault(replica, new Results());
     }
 
     void write(final DataOutputStream out) throws IOException {
         out.writeInt(replicas.size());
-        for (final Map.Entry<Long, ReplicaResults> replica : replicas.entrySet()) {
+        for (final Map.Entry<Long, Results> replica : replicas.entrySet()) {
             out.writeLong(replica.getKey());
-            out.writeLong(replica.getValue().lastApplied);
+            out.writeLong(replica.getValue().first);
             out.writeInt(replica.getValue().retained.size());
             for (final Result result : replica.getValue().retained) {
                 out.writeInt(result.value().length);
@@ -84,14 +89,12 @@ final class DeduplicationTable {
 
     static DeduplicationTable read(final DataInputStream in) throws IOException {
         final DeduplicationTable table = new DeduplicationTable();
-        final int count = in.readInt();
-        for (int i = 0; i < count; i++) {
-            final ReplicaResults results = new ReplicaResults();
+        for (int i = in.readInt(); i > 0; i--) {
+            final Results results = new Results();
             table.replicas.put(in.readLong(), results);
-            results.lastApplied = in.readLong();
-            final int retained = in.readInt();
-            for (int j = 0; j < retained; j++) {
-                results.retained.add(new Result(in.readNBytes(in.readInt()), in.readBoolean()));
+            results.first = in.readLong();
+            for (int j = in.readInt(); j > 0; j--) {
+                results.add(new Result(in.readNBytes(in.readInt()), in.readBoolean(), null));
             }
         }
         return table;

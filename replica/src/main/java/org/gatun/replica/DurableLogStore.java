@@ -2,219 +2,184 @@ package org.gatun.replica;
 
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.gatun.replica.DivergenceCheck.Mark;
+import org.gatun.replica.ReplicaHost.Worker;
 
 /**
- * Keeps a replica's position, snapshot and later entries in a {@link KeyValueStore}.
+ * Keeps a replica's position, snapshot and later entries on a {@link Disk}.
  *
- * <p>Changes collect in a batch while the previous batch is written (group commit). A batch is taken between two events
- * and committed atomically, so the store always holds a state that the replica has been in. A snapshot is too large for
- * one commit. It is written first, under a new generation that only the batch's header makes current.
+ * <p>Changes collect while the previous ones are written (group commit). They are taken between two events and
+ * committed atomically with the header, so the disk always holds a state that the replica has been in. A snapshot is a
+ * file, which is complete before a header names it.
  *
  * <pre>
- *  key                       value
- *  'H'                       the snapshot's generation and length, and the {@link Header}
- *  'L', index                a log entry
- *  'S', generation, offset   a chunk of a snapshot
+ *  key          value
+ *  'H'          the {@link Header}, and the {@link SnapshotFile}
+ *  'L', index   the log entry that ends at this index
  * </pre>
  */
 final class DurableLogStore implements LogStore {
-    /**
-     * What a replica keeps besides its log.
-     *
-     * @param committed the entries that are known to be committed
-     * @param committedEntries the number of those that are stored, whose indexes may have gaps
-     * @param confirmed what a replay must arrive at
-     */
-    record Header(int nodeId, LogPrefix committed, long committedEntries, Mark confirmed, LogPosition position) {
-        private static Header get(final ByteBuffer buffer) {
-            final LogPosition position = LogPosition.get(buffer);
-            return position == null
-                    ? null
-                    : new Header(buffer.getInt(), LogPrefix.get(buffer), buffer.getLong(), Mark.get(buffer), position);
-        }
-
-        private int length() {
-            return position.length() + Integer.BYTES + LogPrefix.LENGTH + Long.BYTES + Mark.LENGTH;
-        }
-
-        private ByteBuffer put(final ByteBuffer buffer) {
-            return confirmed.put(
-                    committed.put(position.put(buffer).putInt(nodeId)).putLong(committedEntries));
-        }
-    }
+    /** What a replica keeps besides its log. */
+    record Header(int nodeId, long committedIndex, LogPosition position) {}
 
     /**
-     * The content of a store. The caller must close the snapshots.
+     * The current snapshot.
      *
-     * @param snapshot the state before the first entry, or {@code null} for the initial one
-     * @param committedEntries the index, length and content of each committed entry. They may not fit the heap
+     * @param id the file's random id, or 0 for the initial state
+     * @param included the entries that the snapshot includes
      */
-    record Recovered(Header header, Snapshot snapshot, Snapshot committedEntries, List<LogEntry> uncommitted) {}
-
-    private interface Change {
-        void addTo(KeyValueStore store) throws IOException;
+    private record SnapshotFile(long id, long length, long checksum, LogPrefix included) {
+        private static final int LENGTH = 3 * Long.BYTES + LogPrefix.LENGTH;
     }
 
-    private static final class Batch {
-        private final List<Change> changes = new ArrayList<>();
+    private interface Task {
+        void run() throws IOException;
+    }
+
+    private static final class Write {
+        private final List<Task> changes = new ArrayList<>();
         private final List<Runnable> actions = new ArrayList<>();
-        private Snapshot snapshot;
         private long bytes;
+        private boolean isNeeded;
     }
 
-    private static final byte HEADER = 'H';
-    private static final byte LOG = 'L';
-    private static final byte SNAPSHOT = 'S';
-    private static final int CHUNK_BYTES = 4 * 1024 * 1024;
+    private static final byte[] HEADER = {'H'};
+    private static final byte[] AFTER_HEADER = {'I'};
+    private static final byte[] AFTER_LOG = {'M'};
 
-    private final KeyValueStore store;
+    private final Disk disk;
     private final ReplicaHost host;
     private final Supplier<Header> header;
-    private final LongSupplier random;
+    private final LongSupplier newId;
     private final long minLogBytes;
 
-    private Batch pending = new Batch();
-    private boolean isWriting;
+    private SnapshotFile file = new SnapshotFile(0, 0, 0, LogPrefix.EMPTY);
+    private Write pending = new Write();
+    /** The write in progress, or {@code null}. */
+    private Write current;
+
+    private boolean hasHint;
+    private boolean hasWrittenSinceTick;
+    private boolean isCompacting;
     private long backlogBytes;
     private long bytesUntilCompaction;
-    private long latestSnapshotBytes;
-
-    /** The stored snapshot's generation, or 0 if there is none. Confined to the storage thread, like its length. */
-    private long generation;
-
-    private long snapshotBytes;
 
     /**
      * Creates a store, which must be {@linkplain #load loaded} first.
      *
      * @param header returns the replica's current header; called in events
+     * @param newId returns a random positive value
      * @param minLogBytes the size below which the log is not compacted, even if the snapshot is smaller
      */
     DurableLogStore(
-            final KeyValueStore store,
+            final Disk disk,
             final ReplicaHost host,
             final Supplier<Header> header,
-            final LongSupplier random,
+            final LongSupplier newId,
             final long minLogBytes) {
-        this.store = store;
+        this.disk = disk;
         this.host = host;
         this.header = header;
-        this.random = random;
+        this.newId = newId;
         this.minLogBytes = minLogBytes;
+        scheduleCompaction();
     }
 
-    private static byte[] key(final byte kind, final long... parts) {
-        final ByteBuffer key =
-                ByteBuffer.allocate(1 + parts.length * Long.BYTES).put(kind);
-        for (final long part : parts) {
-            key.putLong(part);
-        }
-        return key.array();
-    }
-
-    private static byte[] end(final byte kind) {
-        return key((byte) (kind + 1));
+    private static byte[] key(final long index) {
+        return ByteBuffer.allocate(1 + Long.BYTES)
+                .put((byte) 'L')
+                .putLong(index)
+                .array();
     }
 
     /**
-     * Reads the store on the calling thread.
+     * Reads the disk into an empty log, on the calling thread.
      *
-     * @return the content, or {@code null} if the store is empty
-     * @throws IOException if the store cannot be read, is incomplete, or has an unknown format
+     * @return the header, or {@code null} if the disk is empty
+     * @throws IOException if the disk cannot be read, is incomplete, or has an unknown format
      */
-    Recovered load(final Path temporaryDirectory) throws IOException {
+    Header load(final ReplicatedLog log, final Path temporaryDirectory) throws IOException {
         final List<ByteBuffer> values = new ArrayList<>();
-        store.scan(key(HEADER), end(HEADER), (key, value) -> values.add(ByteBuffer.wrap(value)));
+        disk.scan(HEADER, AFTER_HEADER, value -> values.add(ByteBuffer.wrap(value)));
         if (values.isEmpty()) {
-            scheduleCompaction();
             return null;
         }
         final ByteBuffer value = values.getFirst();
-        generation = value.getLong();
-        snapshotBytes = value.getLong();
-        final Header stored = Header.get(value);
-        if (stored == null) {
+        final LogPosition position = LogPosition.get(value);
+        if (position == null) {
             throw new IOException("it was written by an incompatible library version");
         }
-        latestSnapshotBytes = snapshotBytes;
+        final Header stored = new Header(value.getInt(), value.getLong(), position);
+        file = new SnapshotFile(value.getLong(), value.getLong(), value.getLong(), LogPrefix.get(value));
         scheduleCompaction();
-        final byte[] firstUncommitted = key(LOG, stored.committed.index() + 1);
-        final List<LogEntry> uncommitted = new ArrayList<>();
-        store.scan(firstUncommitted, end(LOG), (key, bytes) -> uncommitted.add(LogEntry.get(ByteBuffer.wrap(bytes))));
-        requireCount("uncommitted entries", uncommitted.size(), stored.position.index() - stored.committed.index());
-        try (Snapshot entries = Snapshot.of(
-                temporaryDirectory,
-                out -> copyEntries(firstUncommitted, stored.committedEntries, new DataOutputStream(out)))) {
-            return new Recovered(
-                    stored, generation == 0 ? null : read(temporaryDirectory), entries.retain(), uncommitted);
+        try (Snapshot snapshot = disk.loadSnapshot(file.id)) {
+            if (snapshot != null) {
+                require(
+                        snapshot.length() == file.length && snapshot.checksum() == file.checksum,
+                        "its snapshot differs");
+                log.loadSnapshot(new LogTail(
+                        true, file.included, LogTail.read(snapshot.open()).epochs(), List.of()));
+            }
+            // The committed entries may not fit the heap.
+            try (Snapshot entries =
+                    Snapshot.of(temporaryDirectory, out -> loadEntries(log, stored, new DataOutputStream(out)))) {
+                log.replay(snapshot == null ? null : snapshot.retain(), entries.retain());
+            }
         }
+        return stored;
     }
 
-    private void copyEntries(final byte[] end, final long expected, final DataOutputStream out) throws IOException {
-        final long[] count = {0};
-        store.scan(key(LOG), end, (key, bytes) -> {
-            out.write(key, 1, Long.BYTES);
-            out.writeInt(bytes.length);
-            out.write(bytes);
-            count[0]++;
-            bytesUntilCompaction -= LogEntry.OVERHEAD_BYTES + (long) bytes.length;
+    private void loadEntries(final ReplicatedLog log, final Header stored, final DataOutputStream committed)
+            throws IOException {
+        disk.scan(key(0), AFTER_LOG, value -> {
+            final LogEntry entry = LogEntry.of(value);
+            require(entry.previousIndex() == log.length(), "its log has a hole after index " + log.length());
+            final boolean isCommitted = entry.end().index() <= stored.committedIndex;
+            log.loadEntry(entry, isCommitted);
+            if (isCommitted) {
+                committed.writeBoolean(true);
+                entry.write(committed);
+            }
+            bytesUntilCompaction -= entry.footprint();
+            return true;
         });
-        requireCount("committed entries", count[0], expected);
+        committed.writeBoolean(false);
+        require(log.length() == stored.position.index(), "its log ends early, at index " + log.length());
     }
 
-    private static void requireCount(final String what, final long count, final long expected) throws IOException {
-        if (count != expected) {
-            throw new IOException("it is damaged: it has " + count + " " + what + " instead of " + expected);
+    private static void require(final boolean isIntact, final String damage) throws IOException {
+        if (!isIntact) {
+            throw new IOException("it is damaged: " + damage);
         }
     }
 
-    private Snapshot read(final Path temporaryDirectory) throws IOException {
-        try (Snapshot snapshot = Snapshot.of(
-                temporaryDirectory,
-                out -> store.scan(
-                        key(SNAPSHOT, generation), key(SNAPSHOT, generation + 1), (key, chunk) -> out.write(chunk)))) {
-            requireCount("bytes of the snapshot", snapshot.length(), snapshotBytes);
-            return snapshot.retain();
-        }
-    }
-
-    /**
-     * Lets the log grow to the size of the snapshot, so that at most half of all writes are snapshots. A random share
-     * is added, or all replicas would pause for their snapshots together.
-     */
-    private void scheduleCompaction() {
-        final long bytes = Math.max(minLogBytes, latestSnapshotBytes);
-        bytesUntilCompaction = bytes + Math.floorMod(random.getAsLong(), bytes);
+    @Override
+    public List<LogEntry> read(final long after, final LogPrefix upTo, final long maxBytes) throws IOException {
+        final List<LogEntry> entries = new ArrayList<>();
+        final long[] bytes = {0};
+        disk.scan(key(after + 1), key(upTo.index() + 1), value -> {
+            entries.add(LogEntry.of(value));
+            bytes[0] += entries.getLast().footprint();
+            return bytes[0] <= maxBytes && entries.getFirst().previousIndex() == after;
+        });
+        // The disk may still hold entries that have since been replaced. The last one identifies all of them.
+        return !entries.isEmpty()
+                        && entries.getFirst().previousIndex() == after
+                        && entries.getLast().end().equals(upTo)
+                ? entries
+                : null;
     }
 
     @Override
-    public boolean takeCompactionRequest() {
-        if (bytesUntilCompaction > 0) {
-            return false;
-        }
-        scheduleCompaction();
-        return true;
-    }
-
-    @Override
-    public boolean isDurable() {
-        return true;
-    }
-
-    @Override
-    public void append(final long index, final LogEntry entry) {
-        // Encoded now, because the state machine may modify the command.
-        final byte[] value = entry.toBytes();
-        pending.changes.add(target -> target.put(key(LOG, index), value));
+    public void append(final LogEntry entry) {
+        change(() -> disk.put(key(entry.end().index()), entry.toBytes()));
         pending.bytes += entry.footprint();
         backlogBytes += entry.footprint();
         bytesUntilCompaction -= entry.footprint();
@@ -222,78 +187,153 @@ final class DurableLogStore implements LogStore {
 
     @Override
     public void truncateAfter(final long index) {
-        pending.changes.add(target -> target.deleteRange(key(LOG, index + 1), end(LOG)));
+        change(() -> disk.deleteRange(key(index + 1), AFTER_LOG));
     }
 
     @Override
-    public void replaceUpTo(final long index, final Snapshot snapshot) {
-        if (pending.snapshot != null) {
-            pending.snapshot.close();
-        }
-        pending.snapshot = snapshot;
-        pending.changes.add(target -> target.deleteRange(key(LOG), key(LOG, index + 1)));
-        latestSnapshotBytes = snapshot.length();
-        scheduleCompaction();
-    }
-
-    @Override
-    public void sync(final Runnable action) {
-        pending.actions.add(action);
-        if (!isWriting) {
-            isWriting = true;
-            // The current event may make more changes, so the batch is taken in an event of its own.
-            host.runOnStorage(() -> host.update(this::startWrite));
-        }
-    }
-
-    private void startWrite() {
-        final Batch batch = pending;
-        final Header current = header.get();
-        pending = new Batch();
-        host.runOnStorage(() -> {
-            try {
-                write(batch, current);
-            } catch (final IOException e) {
-                throw new UncheckedIOException("cannot write to the directory: " + e.getMessage(), e);
+    public void replace(final LogPrefix included, final Snapshot snapshot) {
+        final long id = newId.getAsLong();
+        change(() -> {
+            try (snapshot) {
+                disk.writeSnapshot(id, snapshot);
             }
-            host.update(() -> {
-                backlogBytes -= batch.bytes;
-                batch.actions.forEach(Runnable::run);
-                isWriting = !pending.actions.isEmpty();
-                if (isWriting) {
-                    startWrite();
+        });
+        truncateAfter(-1);
+        switchTo(new SnapshotFile(id, snapshot.length(), snapshot.checksum(), included));
+    }
+
+    private void switchTo(final SnapshotFile next) {
+        final long obsolete = file.id;
+        file = next;
+        scheduleCompaction();
+        pending.actions.add(() -> run(Worker.SNAPSHOT, () -> disk.deleteSnapshot(obsolete)));
+    }
+
+    /**
+     * Lets the log grow to the size of the snapshot, so that at most half of all writes are snapshots. A random share
+     * is added, or all replicas would pause for their snapshots together.
+     */
+    private void scheduleCompaction() {
+        final long bytes = Math.max(minLogBytes, file.length);
+        bytesUntilCompaction = bytes + newId.getAsLong() % bytes;
+    }
+
+    @Override
+    public void compactIfDue(final Consumer<Consumer<Snapshot>> source) {
+        if (bytesUntilCompaction > 0 || isCompacting) {
+            return;
+        }
+        isCompacting = true;
+        final SnapshotFile before = file;
+        final long id = newId.getAsLong();
+        source.accept(snapshot -> {
+            if (snapshot == null) {
+                // The log keeps growing until the next attempt.
+                isCompacting = false;
+                scheduleCompaction();
+                return;
+            }
+            run(Worker.SNAPSHOT, () -> {
+                try (snapshot) {
+                    disk.writeSnapshot(id, snapshot);
+                    final LogPrefix included = LogTail.read(snapshot.open()).committed();
+                    final SnapshotFile next = new SnapshotFile(id, snapshot.length(), snapshot.checksum(), included);
+                    host.update(() -> endCompaction(before, next));
                 }
             });
         });
     }
 
-    private void write(final Batch batch, final Header current) throws IOException {
-        if (batch.snapshot != null) {
-            writeSnapshot(batch.snapshot);
+    private void endCompaction(final SnapshotFile before, final SnapshotFile next) {
+        isCompacting = false;
+        if (file.equals(before)) {
+            change(() -> disk.deleteRange(key(0), key(next.included.index() + 1)));
+            switchTo(next);
+            sync(() -> {});
+        } else {
+            // A received snapshot has replaced the log meanwhile.
+            run(Worker.SNAPSHOT, () -> disk.deleteSnapshot(next.id));
         }
-        for (final Change change : batch.changes) {
-            change.addTo(store);
-        }
-        final ByteBuffer value = ByteBuffer.allocate(2 * Long.BYTES + current.length())
-                .putLong(generation)
-                .putLong(snapshotBytes);
-        store.put(key(HEADER), current.put(value).array());
-        store.commit();
     }
 
-    private void writeSnapshot(final Snapshot snapshot) throws IOException {
-        try (snapshot) {
-            generation++;
-            snapshotBytes = snapshot.length();
-            // A crash may have left a part of this generation.
-            store.deleteRange(key(SNAPSHOT, generation), end(SNAPSHOT));
-            final InputStream in = snapshot.open();
-            for (long offset = 0; offset < snapshotBytes; offset += CHUNK_BYTES) {
-                store.put(key(SNAPSHOT, generation, offset), in.readNBytes(CHUNK_BYTES));
-                store.commit();
-            }
-            store.deleteRange(key(SNAPSHOT), key(SNAPSHOT, generation));
+    private void change(final Task change) {
+        pending.changes.add(change);
+        pending.isNeeded = true;
+    }
+
+    @Override
+    public void onPositionChange() {
+        pending.isNeeded = true;
+    }
+
+    @Override
+    public void onHint() {
+        hasHint = true;
+    }
+
+    @Override
+    public void onTick() {
+        // While commands arrive, their writes carry the hints, and a further one would delay a vote.
+        if (hasHint && !hasWrittenSinceTick) {
+            onPositionChange();
+            sync(() -> {});
         }
+        hasWrittenSinceTick = false;
+    }
+
+    @Override
+    public void sync(final Runnable action) {
+        if (pending.isNeeded) {
+            pending.actions.add(action);
+            if (current == null) {
+                startWrite();
+            }
+        } else if (current != null) {
+            current.actions.add(action);
+        } else {
+            action.run();
+        }
+    }
+
+    /** Takes the changes. The log and the position are consistent whenever {@link #sync} is called. */
+    private void startWrite() {
+        final Write write = pending;
+        final Header now = header.get();
+        final ByteBuffer value =
+                ByteBuffer.allocate(now.position.length() + Integer.BYTES + Long.BYTES + SnapshotFile.LENGTH);
+        now.position.put(value).putInt(now.nodeId).putLong(now.committedIndex);
+        file.included.put(value.putLong(file.id).putLong(file.length).putLong(file.checksum));
+        current = write;
+        pending = new Write();
+        hasHint = false;
+        hasWrittenSinceTick = true;
+        run(Worker.STORAGE, () -> {
+            for (final Task change : write.changes) {
+                change.run();
+            }
+            disk.put(HEADER, value.array());
+            disk.commit();
+            host.update(() -> endWrite(write));
+        });
+    }
+
+    private void endWrite(final Write write) {
+        backlogBytes -= write.bytes;
+        current = null;
+        if (!pending.actions.isEmpty()) {
+            startWrite();
+        }
+        write.actions.forEach(Runnable::run);
+    }
+
+    private void run(final Worker worker, final Task task) {
+        host.run(worker, () -> {
+            try {
+                task.run();
+            } catch (final IOException e) {
+                throw new UncheckedIOException("cannot write to the directory: " + e.getMessage(), e);
+            }
+        });
     }
 
     @Override
@@ -303,6 +343,13 @@ final class DurableLogStore implements LogStore {
 
     @Override
     public boolean isWriting() {
-        return isWriting;
+        return current != null;
+    }
+
+    @Override
+    public void close() {
+        if (hasHint && current == null && !pending.isNeeded) {
+            startWrite();
+        }
     }
 }

@@ -3,12 +3,11 @@ package org.gatun.replica;
 import java.nio.ByteBuffer;
 
 /**
- * A period with a single leader, like a Paxos ballot. Later epochs have higher numbers.
+ * The period from one election to the next, like a Paxos ballot. Later epochs have higher numbers.
  *
- * @param nonce a random value that distinguishes epochs with the same number, which occur if several partitions may
- *     make progress
+ * @param id a random value that distinguishes it from all other epochs, including those of other states
  */
-record Epoch(long number, long nonce) {
+record Epoch(long number, long id) {
     static final int LENGTH = 2 * Long.BYTES;
     /** The epoch of a replica that has accepted nothing yet. */
     static final Epoch NONE = new Epoch(0, 0);
@@ -18,6 +17,6 @@ record Epoch(long number, long nonce) {
     }
 
     ByteBuffer put(final ByteBuffer buffer) {
-        return buffer.putLong(number).putLong(nonce);
+        return buffer.putLong(number).putLong(id);
     }
 }

@@ -1,108 +1,79 @@
 package org.gatun.replica;
 
-import java.util.ArrayDeque;
+import static org.gatun.replica.ReplicaFailure.check;
+
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.gatun.Member;
 
 /**
- * A replica's view of the current epoch, or of a decision that began none. Counts start at 0 with each epoch. Not
- * thread-safe, except for {@link #isOver}.
+ * Replication within one epoch (phase 2 of Paxos). The log is the epoch's start, followed by the batches in the order of
+ * their delivery. Votes and commits count those batches, from 0. Confined to events.
  */
 final class EpochState {
+    /**
+     * The log after a delivered batch.
+     *
+     * @param lastOrdinal the last of this replica's own reads that the batch orders, or 0
+     */
+    private record Delivered(long index, long checksum, long lastOrdinal) {}
+
     final Epoch epoch;
-    final Decision decision;
-    final Member leader;
-    /** The leader's position when the epoch began, which every replica must reach first. */
-    final LogPosition start;
-    /** Whether this replica has everything that was accepted before the epoch. */
-    boolean isCaughtUp;
-    /** Whether this replica is caught up and the epoch is active, so that it sends its submissions. */
-    boolean isReady;
-    /** Whether this replica has compared its position with the start, and so knows if it needs a snapshot. */
-    boolean isPositionChecked;
-    /** Entries that have been received but not yet accepted. */
-    final Deque<LogEntry> unaccepted = new ArrayDeque<>();
-    /** Entries accepted while this replica was still catching up. */
-    final List<LogEntry> buffered = new ArrayList<>();
-    /** The approximate heap usage of the entries received while this replica was catching up, in bytes. */
-    long bufferedBytes;
-    /** Number of ticks for which the leader has been waiting for its snapshot, or -1 if it is not. */
-    long snapshotTicks = -1;
+    /** The members that have voted, and so have the start of the epoch. */
+    final Set<Member> joined = new LinkedHashSet<>();
 
-    final SnapshotReceiver snapshot = new SnapshotReceiver();
+    private final ReplicaContext context;
+    private final LogPosition start;
+    /** Called when this replica has joined and the epoch is active, whichever is later. */
+    private final Runnable onReady;
+    /** The batches that are not committed, by count. */
+    private final Map<Long, Delivered> uncommitted = new HashMap<>();
+    /** The highest count for which each voter has voted. */
+    private final Map<Integer, Long> votes = new HashMap<>();
+    /** The entries that were delivered before this replica had the start. */
+    private final List<LogEntry> buffered = new ArrayList<>();
 
-    long received;
-    /** The checksum of the received entries. Valid at the leader, where they are in the order of the log. */
-    long receivedChecksum;
+    private long bufferedBytes;
+    /** The other nodes whose batches no vote of this replica covers yet. */
+    private Set<Integer> submitters = new HashSet<>();
 
-    long accepted;
-    long acceptedChecksum;
-    /** Number of entries that a quorum has accepted, or -1 until a quorum has reached the start of the epoch. */
-    long committed = -1;
-    /** Number of accepted entries that are stable, or -1 until the start of the epoch is. */
-    long stable = -1;
-    /** The number of entries that this replica has last proposed as the leader. */
-    long proposed;
-    /** The number of entries that this replica has last voted for. */
-    long voted = -1;
+    private long received;
+    private Delivered last;
+    /** The number of committed batches, or -1 until the epoch is active. */
+    private long committed = -1;
 
-    /** The number of this replica's ACCEPTED messages that have not been delivered back to it. */
-    int announcementsInFlight;
+    private long committedIndex;
+    /** The number of batches for which this replica has voted, or -1 until the start is stable. */
+    private long stable = -1;
 
-    /** Whether this replica has started an election to change the voters. */
-    boolean isChangingVoters;
+    private Delivered lastStable;
+    /** The count and the applied index of this replica's last multicast vote. */
+    private long announced = -1;
 
-    private volatile boolean isOver;
-    private final Election election;
-    private final Map<Member, Long> acceptedBy = new HashMap<>();
+    private long announcedIndex;
+    private boolean hasJoined;
+    private boolean isReady;
+    private boolean isSyncing;
+    private boolean isOver;
 
-    EpochState(final Election election, final Decision decision) {
-        this.election = election;
-        this.decision = decision;
-        leader = decision.leader();
-        start = decision.start();
-        epoch = election.epoch;
-        receivedChecksum = epoch.nonce();
-        acceptedChecksum = epoch.nonce();
+    EpochState(final ReplicaContext context, final Epoch epoch, final LogPosition start, final Runnable onReady) {
+        this.context = context;
+        this.epoch = epoch;
+        this.start = start;
+        this.onReady = onReady;
+        last = new Delivered(start.index(), epoch.id(), 0);
+        uncommitted.put(0L, last);
     }
 
-    /** Ends the state transfers of this epoch. */
+    /** Leaves the epoch for good: no vote follows, not even for a write in progress. */
     void end() {
         isOver = true;
-        snapshot.discard();
-    }
-
-    boolean isOver() {
-        return isOver;
-    }
-
-    /** Returns the nodes whose replicas have all accepted this many entries. */
-    Set<Integer> nodesThatAccepted(final long count) {
-        return election.nodesWhere(member -> acceptedBy.getOrDefault(member, -1L) >= count);
-    }
-
-    /** Returns the voters that have not accepted this many entries. */
-    Set<Integer> nodesBehind(final VoterSet voters, final long count) {
-        final Set<Integer> behind = voters.all();
-        behind.removeAll(nodesThatAccepted(count));
-        return behind;
-    }
-
-    /** Describes what the next commit of an active epoch is waiting for. */
-    String describeDelay() {
-        if (election.isEchoInFlight || committed >= received) {
-            return "the engine has not delivered this replica's last message: it is stopped or overloaded, or the ring"
-                    + " is changing";
-        }
-        return committed == accepted
-                ? "the leader " + leader + " has not proposed the last commands"
-                : "waiting for the votes of nodes " + nodesBehind(start.voters(), committed + 1)
-                        + ", whose replicas or disks are slow or absent";
     }
 
     /** Returns whether commands can be committed. */
@@ -110,49 +81,203 @@ final class EpochState {
         return committed >= 0;
     }
 
-    void receive(final LogEntry entry) {
-        unaccepted.add(entry);
-        receivedChecksum = entry.updateChecksum(receivedChecksum);
-        count(entry);
+    long bufferedBytes() {
+        return bufferedBytes;
     }
 
-    private void count(final LogEntry entry) {
-        received++;
-        bufferedBytes += isCaughtUp ? 0 : entry.footprint();
+    /** Joins the epoch once the log has its start, and appends the entries that were delivered since. */
+    void join() {
+        check(!hasJoined && !isOver, "a replica joins an epoch once");
+        check(context.promised() == epoch.number(), "a replica joins only the epoch that it has last promised");
+        hasJoined = true;
+        context.join(start, epoch);
+        buffered.forEach(this::append);
+        buffered.clear();
+        bufferedBytes = 0;
+        sync();
+        apply();
     }
 
-    /**
-     * Accepts entries up to the given count, and returns those that are newly accepted.
-     *
-     * @param attached the last of them, which came with the proposal. The others are the first received ones.
-     */
-    List<LogEntry> acceptUpTo(final long count, final List<LogEntry> attached) {
-        final List<LogEntry> entries = new ArrayList<>();
-        while (accepted + entries.size() + attached.size() < count && !unaccepted.isEmpty()) {
-            entries.add(unaccepted.poll());
+    /** Multicasts a batch of this replica. */
+    void send(final Batch batch, final long lastOrdinal) {
+        context.host.send(ReplicaMessages.command(epoch, committed, lastOrdinal, batch));
+    }
+
+    void onCommand(final Member from, final ByteBuffer message) {
+        final long senderCommitted = message.getLong();
+        final long lastOrdinal = message.getLong();
+        final Batch batch = Batch.get(message);
+        final boolean isOwn = from.equals(context.self);
+        final long previousIndex = last.index;
+        last = new Delivered(
+                previousIndex + batch.count(), batch.updateChecksum(last.checksum), isOwn ? lastOrdinal : 0);
+        uncommitted.put(++received, last);
+        if (batch.count() > 0) {
+            append(new LogEntry(previousIndex, new LogPrefix(last.index, epoch.id()), batch));
         }
-        attached.forEach(this::count);
-        entries.addAll(attached);
-        for (final LogEntry entry : entries) {
-            acceptedChecksum = entry.updateChecksum(acceptedChecksum);
+        if (from.nodeId() != context.self.nodeId()) {
+            submitters.add(from.nodeId());
         }
-        accepted += entries.size();
-        return entries;
+        sync();
+        commit(senderCommitted);
+        if (isOwn) {
+            context.submissions.onDelivered();
+        }
     }
 
-    /**
-     * Records a member's accepted count.
-     *
-     * @return true if the committed count increased
-     */
-    boolean recordAccepted(final Member member, final long acceptedCount) {
-        acceptedBy.put(member, acceptedCount);
-        final long before = committed;
-        for (final long count : acceptedBy.values()) {
-            if (count > committed && start.voters().isQuorum(nodesThatAccepted(count))) {
-                committed = count;
+    private void append(final LogEntry entry) {
+        if (!hasJoined) {
+            buffered.add(entry);
+            bufferedBytes += entry.footprint();
+        } else if (entry.end().index() > context.log.length()) {
+            // A received snapshot may include entries of this epoch.
+            context.log.append(entry);
+        }
+    }
+
+    /** Votes for all delivered batches when they are stable. Those that arrive meanwhile share the next write. */
+    private void sync() {
+        if (!hasJoined || isSyncing || stable == received) {
+            return;
+        }
+        isSyncing = true;
+        final long count = received;
+        final Delivered end = last;
+        final Set<Integer> waiting = submitters;
+        submitters = new HashSet<>();
+        context.store.sync(() -> {
+            if (!isOver) {
+                isSyncing = false;
+                vote(count, end, waiting);
+                sync();
+            }
+        });
+    }
+
+    private void vote(final long count, final Delivered end, final Set<Integer> waiting) {
+        stable = count;
+        lastStable = end;
+        if (announced < 0) {
+            announce();
+        } else {
+            waiting.forEach(node -> context.host.sendDatagram(node, voteMessage(0, 0)));
+        }
+        count(context.self, context.directory(), count);
+    }
+
+    private ByteBuffer voteMessage(final long appliedIndex, final long outcomes) {
+        return ReplicaMessages.of(
+                ReplicaMessages.VOTE,
+                epoch,
+                context.directory(),
+                stable,
+                lastStable.index,
+                lastStable.checksum,
+                appliedIndex,
+                outcomes);
+    }
+
+    /** Multicasts the vote if there is progress. That repairs lost datagrams, and informs the idle replicas. */
+    void onTick() {
+        if (stable > announced || stable >= 0 && context.outcomes.lastIndex() > announcedIndex) {
+            announce();
+        }
+    }
+
+    private void announce() {
+        announced = stable;
+        announcedIndex = context.outcomes.lastIndex();
+        context.host.send(voteMessage(announcedIndex, context.outcomes.lastChecksum()));
+    }
+
+    /** Handles a vote, which may be late, repeated, or ahead of the batches that it covers. */
+    void onVote(final Member from, final ByteBuffer message) {
+        final long directory = message.getLong();
+        final long count = message.getLong();
+        final long index = message.getLong();
+        final long checksum = message.getLong();
+        final Delivered own = count == received ? last : uncommitted.get(count);
+        check(own == null || own.checksum == checksum, "the members of an epoch deliver the same batches");
+        if (directory == start.voters().directoryOf(from.nodeId())) {
+            context.onVote(directory, new Progress(epoch.number(), index));
+        }
+        count(from, directory, count);
+        final long appliedIndex = message.getLong();
+        // Earlier entries may have been replayed by another release of the application.
+        if (appliedIndex > start.index() && isReady) {
+            context.outcomes.compare(from, appliedIndex, message.getLong());
+        }
+    }
+
+    private void count(final Member voter, final long directory, final long count) {
+        joined.add(voter);
+        if (directory == start.voters().directoryOf(voter.nodeId())) {
+            votes.merge(voter.nodeId(), count, Math::max);
+        }
+        commit(-1);
+    }
+
+    /** Commits what a majority has voted for, and at least a count that another replica has committed. */
+    private void commit(final long known) {
+        check(known <= received, "a batch is committed only after its delivery");
+        long count = Math.max(committed, known);
+        if (count < 0 && !start.voters().isActivatedBy(votes.keySet())) {
+            return;
+        }
+        for (final long vote : votes.values()) {
+            final long candidate = Math.min(vote, received);
+            if (candidate > count && start.voters().isQuorum(nodesAt(candidate))) {
+                count = candidate;
             }
         }
-        return committed > before;
+        if (count > committed) {
+            long lastOrdinal = 0;
+            while (committed < count) {
+                final Delivered batch = uncommitted.remove(++committed);
+                committedIndex = batch.index;
+                lastOrdinal = Math.max(lastOrdinal, batch.lastOrdinal);
+            }
+            apply();
+            context.submissions.releaseReads(lastOrdinal, context.applier::query);
+        }
+    }
+
+    private Set<Integer> nodesAt(final long count) {
+        final Set<Integer> nodes = new HashSet<>();
+        votes.forEach((node, vote) -> {
+            if (vote >= count) {
+                nodes.add(node);
+            }
+        });
+        return nodes;
+    }
+
+    private void apply() {
+        if (hasJoined && isActive()) {
+            context.log.commit(committedIndex);
+            if (!isReady) {
+                isReady = true;
+                context.onActive();
+                onReady.run();
+            }
+        }
+    }
+
+    /** Returns the nodes that have the start of the epoch. */
+    Set<Integer> joinedNodes() {
+        final Set<Integer> nodes = new HashSet<>();
+        joined.forEach(member -> nodes.add(member.nodeId()));
+        return nodes;
+    }
+
+    /** Describes what the next commit is waiting for. */
+    String describeDelay() {
+        if (committed >= received) {
+            return "the engine has not delivered this replica's last message: it is stopped or overloaded, or the ring"
+                    + " is changing";
+        }
+        final Set<Integer> behind = start.voters().all();
+        behind.removeAll(nodesAt(committed + 1));
+        return "waiting for the votes of nodes " + behind + ", whose replicas or disks are slow or absent";
     }
 }

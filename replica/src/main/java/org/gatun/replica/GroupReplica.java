@@ -2,7 +2,6 @@ package org.gatun.replica;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -13,18 +12,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
-import org.gatun.GroupListener;
 import org.gatun.Member;
-import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.ReplicaStatus;
@@ -32,10 +27,13 @@ import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateMachine;
 import org.gatun.View;
 import org.gatun.ipc.api.CsError;
+import org.gatun.replica.Decision.Outcome;
+import org.gatun.spi.DatagramGroup;
+import org.gatun.spi.DatagramListener;
 
 /**
  * A {@link Replica} that runs the replication protocol over a process group. Any thread may run an event of the core,
- * under one lock. No code of the application runs under that lock or on the group's event thread.
+ * in its {@link EventMonitor}. No code of the application runs in there or on the group's event thread.
  */
 final class GroupReplica implements Replica {
     /** The part of the maximum heap size that a slow state machine or disk may fill with entries. */
@@ -53,51 +51,45 @@ final class GroupReplica implements Replica {
     final String name;
 
     /** Guards the core, and the fields that are neither final nor volatile. */
-    private final Object lock = new Object();
+    private final EventMonitor monitor;
 
+    private final Gatun gatun;
     private final BooleanSupplier isInListener;
     private final Runnable onClose;
     private final ReplicaOptions options;
-    private final PartitionPolicy policy;
+    private final StateMachine machine;
+    private final HealthKey health;
     private final Path temporaryDirectory;
     /** The store, or {@code null} if the state is in memory only. */
-    private final KeyValueStore disk;
+    private final Disk disk;
 
     private final ReplicaCore core;
     /** The state machine's initial state. */
     private final Snapshot initialState;
 
-    private final Outbox outbox = new Outbox();
-    private final TaskThread applier = new TaskThread("gatun-replica-applier");
-    private final TaskThread storage = new TaskThread("gatun-replica-storage");
-    private final Thread sender = daemon("gatun-replica-sender", () -> outbox.drain(this::send));
-    private final Thread timer = daemon("gatun-replica-timer", this::tickUntilClosed);
+    private final ThreadedHost host;
+    private final Thread timer =
+            Thread.ofPlatform().name("gatun-replica-timer").daemon().unstarted(() -> runOrFail(this::tickUntilClosed));
 
-    private volatile Group group;
-    /** Written under the lock. Once it is set, the core handles no more events. */
-    private volatile boolean isClosed;
-
-    private Throwable failure;
-    /** Completed after the next event, for threads that wait for a condition; {@code null} if there are none. */
-    private CompletableFuture<Void> nextEvent;
-
-    /** The task that the current message has left, or {@code null}. Confined to the event thread. */
-    private Runnable afterMessage;
-
+    private volatile DatagramGroup group;
     private boolean isStalled;
     private long stalls;
 
     GroupReplica(
+            final Gatun gatun,
             final String name,
             final StateMachine machine,
             final ReplicaOptions options,
             final BooleanSupplier isInListener,
             final Runnable onClose) {
         this.name = name;
+        monitor = new EventMonitor(name);
         this.options = options;
         this.isInListener = isInListener;
         this.onClose = onClose;
-        policy = options.policy().orElseThrow();
+        this.machine = machine;
+        this.gatun = gatun;
+        health = new HealthKey(gatun.keys(), name, groupName());
         temporaryDirectory = options.directory().orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
         try {
             disk = options.directory().isPresent() ? ReplicaDirectory.open(temporaryDirectory, name) : null;
@@ -114,18 +106,28 @@ final class GroupReplica implements Replica {
             closeDisk();
             throw e;
         }
-        core = new ReplicaCore(
+        host = new ThreadedHost(name, this::update, this::runOrFail, (number, e) -> update(() -> refuse(number, e)));
+        core = new ReplicaCore(new ReplicaContext(
                 machine,
-                new ReplicaCore.Settings(
-                        policy, temporaryDirectory, Runtime.getRuntime().maxMemory() / HEAP_PER_BACKLOG, MIN_LOG_BYTES),
+                new ReplicaContext.Settings(
+                        options.policy().orElseThrow().voterCount(),
+                        options.isDirectoryReplaced(),
+                        options.skippedIndexes(),
+                        temporaryDirectory,
+                        Runtime.getRuntime().maxMemory() / HEAP_PER_BACKLOG,
+                        MIN_LOG_BYTES),
                 disk,
-                new Host(),
+                host,
                 new SecureRandom()::nextLong,
-                new LogClock(() -> ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()), System::nanoTime));
+                new LogClock(() -> ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()), System::nanoTime)));
     }
 
-    private Thread daemon(final String threadName, final Runnable body) {
-        return Thread.ofPlatform().name(threadName).daemon().unstarted(() -> runOrFail(body));
+    private String groupName() {
+        return "replica." + name;
+    }
+
+    private void refuse(final long number, final GatunException reason) {
+        core.submissions.refuse(number, reason);
     }
 
     private GatunException unusableDirectory(final IOException cause) {
@@ -145,49 +147,11 @@ final class GroupReplica implements Replica {
         }
     }
 
-    private final class Host implements ReplicaHost {
-        @Override
-        public void send(final ByteBuffer message) {
-            outbox.add(group, message);
-        }
-
-        @Override
-        public void sendSnapshot(final SnapshotSender transfer, final Snapshot snapshot) {
-            daemon("gatun-replica-transfer", () -> transfer.send(snapshot, GroupReplica.this::send))
-                    .start();
-        }
-
-        @Override
-        public void runOnApplier(final Runnable task) {
-            applier.execute(() -> runOrFail(task));
-        }
-
-        @Override
-        public void runOnStorage(final Runnable task) {
-            storage.execute(() -> runOrFail(task));
-        }
-
-        @Override
-        public void runAfterMessage(final Runnable task) {
-            afterMessage = task;
-        }
-
-        @Override
-        public void update(final Runnable event) {
-            GroupReplica.this.update(event);
-        }
-
-        @Override
-        public void onSnapshotFailure(final Throwable cause) {
-            System.getLogger(Replica.class.getName()).log(Level.WARNING, "Cannot take a snapshot of " + name, cause);
-        }
-    }
-
     /** Loads the directory. Blocks, and closes this replica if it fails. */
     GroupReplica load() {
         try {
-            synchronized (lock) {
-                core.load();
+            synchronized (monitor) {
+                core.context.load();
             }
             return this;
         } catch (final IOException e) {
@@ -200,28 +164,23 @@ final class GroupReplica implements Replica {
     }
 
     /** Joins the group, and waits until this replica has the state or knows that none is available. */
-    Replica start(final Gatun gatun, final Deadline deadline) {
+    Replica start(final Deadline deadline) {
         try {
-            gatun.join("replica." + name, new Listener());
-            sender.start();
+            gatun.join(groupName(), new Listener());
             timer.start();
             awaitState(deadline);
             return this;
         } catch (final RuntimeException | Error e) {
             close(Math.clamp(deadline.remainingNs(), MIN_CLOSE_TIMEOUT_NS, CLOSE_TIMEOUT_NS));
-            synchronized (lock) {
-                if (failure != null) {
-                    throw reason();
-                }
-            }
+            monitor.checkNotFailed();
             throw e;
         }
     }
 
     private void awaitState(final Deadline deadline) {
-        final ReplicaStatus status = awaitValue(deadline, core::describeDelay, () -> {
-            checkOpen();
-            final ReplicaStatus now = core.status();
+        final ReplicaStatus status = monitor.awaitValue(deadline, this::describeDelay, () -> {
+            monitor.checkOpen();
+            final ReplicaStatus now = core.report().status();
             return switch (now.phase()) {
                 case DISCONNECTED, ELECTING, CATCHING_UP -> null;
                 default -> now;
@@ -232,13 +191,20 @@ final class GroupReplica implements Replica {
         }
     }
 
+    private String describeDelay() {
+        return core.report().describeDelay();
+    }
+
     private void tickUntilClosed() {
         final Duration interval = options.stallBound().dividedBy(ReplicaCore.TICKS_PER_STALL_BOUND);
         try {
             while (!group.isClosed()) {
                 Thread.sleep(interval);
                 update(this::onTick);
+                health.publish(status());
             }
+            // This throws if the engine has been replaced with C corosync.
+            group.awaitClosed();
             close();
         } catch (final InterruptedException e) {
             // The replica was closed.
@@ -248,7 +214,7 @@ final class GroupReplica implements Replica {
     private void onTick() {
         core.onTick();
         final boolean wasStalled = isStalled;
-        isStalled = core.isStalled();
+        isStalled = core.submissions.hasPendingBefore(core.context.ticks - ReplicaCore.TICKS_PER_STALL_BOUND);
         if (isStalled && !wasStalled) {
             stalls++;
         }
@@ -256,14 +222,14 @@ final class GroupReplica implements Replica {
 
     /** Returns how often a submission began to exceed the stall bound while no other did. */
     long stalls() {
-        synchronized (lock) {
+        synchronized (monitor) {
             return stalls;
         }
     }
 
     long lag() {
-        synchronized (lock) {
-            return core.lag();
+        synchronized (monitor) {
+            return core.context.applier.backlogCommands();
         }
     }
 
@@ -271,84 +237,60 @@ final class GroupReplica implements Replica {
         return group.self();
     }
 
-    private void send(final ByteBuffer message) {
-        try {
-            group.send(message);
-        } catch (final GatunException e) {
-            // If the engine or the group is gone, the message is obsolete, because a new view will follow.
-            if (e.error() != CsError.BAD_HANDLE && e.error() != CsError.INTERRUPT && e.error() != CsError.LIBRARY) {
-                if (!ReplicaMessages.isCommand(message)) {
-                    throw e;
-                }
-                update(() ->
-                        core.submissions.reject(ReplicaMessages.entryOf(message).number(), e));
-            }
-        }
-    }
-
-    private final class Listener implements GroupListener {
+    private final class Listener implements DatagramListener {
         @Override
         public void onMessage(final Member from, final ByteBuffer message) {
-            update(() -> core.message(from, message));
-            final Runnable task = afterMessage;
-            afterMessage = null;
-            if (task != null) {
-                runOrFail(task);
-            }
+            update(() -> core.onMessage(from, message));
+        }
+
+        @Override
+        public void onDatagram(final Member from, final ByteBuffer datagram) {
+            onMessage(from, datagram);
         }
 
         @Override
         public void onJoin(final Group joined) {
-            group = joined;
+            group = (DatagramGroup) joined;
+            host.start(group);
+        }
+
+        @Override
+        public void onRingEnd() {
+            update(core::onRingEnd);
         }
 
         @Override
         public void onDisconnect() {
-            update(core::disconnect);
+            update(core::onDisconnect);
         }
 
         @Override
         public void onView(final View view) {
-            update(() -> core.view(view, group.self()));
+            health.invalidate();
+            update(() -> core.onView(view.members(), group.self()));
         }
     }
 
-    /** Runs an event of the core, unless the replica is closed. An exception stops the replica before the next one. */
+    /** Runs an event of the core, unless the replica has stopped. An exception stops the replica before the next one. */
     private void update(final Runnable event) {
         final List<SubmittedCommand> done;
-        final CompletableFuture<Void> waiters;
         final boolean hasFailed;
-        synchronized (lock) {
-            if (isClosed || failure != null) {
+        synchronized (monitor) {
+            if (monitor.isStopped()) {
                 return;
             }
-            try {
-                event.run();
-            } catch (final RuntimeException | Error e) {
-                failure = e;
-            }
-            hasFailed = failure != null;
+            hasFailed = !monitor.run(event);
             done = core.submissions.drainCompleted();
-            waiters = takeWaiters();
         }
-        complete(done, waiters);
+        complete(done);
         if (hasFailed) {
             close();
         }
     }
 
-    private CompletableFuture<Void> takeWaiters() {
-        final CompletableFuture<Void> waiters = nextEvent;
-        nextEvent = null;
-        return waiters;
-    }
-
     /** The dependent actions of a submission are the application's code, so only the applier thread runs them itself. */
-    private void complete(final List<SubmittedCommand> done, final CompletableFuture<Void> waiters) {
-        if (waiters != null) {
-            waiters.complete(null);
-        }
-        if (applier.isCurrent() && !isClosed) {
+    private void complete(final List<SubmittedCommand> done) {
+        if (host.isApplier() && !monitor.isClosed()) {
             done.forEach(this::complete);
         } else if (!done.isEmpty()) {
             Thread.ofPlatform().name("gatun-replica-failures").daemon().start(() -> done.forEach(this::complete));
@@ -368,16 +310,16 @@ final class GroupReplica implements Replica {
      */
     private void runOrFail(final Runnable task) {
         try {
-            if (!isClosed) {
+            if (!monitor.isClosed()) {
                 task.run();
             }
         } catch (final Throwable e) {
-            update(() -> failure = e);
+            update(() -> monitor.fail(e));
         }
     }
 
     private boolean mayBlock() {
-        return !isInListener.getAsBoolean() && !applier.isCurrent();
+        return !isInListener.getAsBoolean() && !host.isApplier();
     }
 
     private void checkMayBlock() {
@@ -387,24 +329,11 @@ final class GroupReplica implements Replica {
         }
     }
 
-    /** Called under the lock. */
-    private void checkOpen() {
-        if (isClosed || failure != null) {
-            throw reason();
-        }
-    }
-
-    private GatunException reason() {
-        return failure == null
-                ? new GatunException("replica " + name + " is closed", CsError.BAD_HANDLE)
-                : new GatunException("replica " + name + " has failed: " + failure, CsError.FAILED_OPERATION, failure);
-    }
-
     /** Passes a submission to the core as soon as it has capacity. */
     private void enqueue(final SubmittedCommand submission, final Deadline deadline, final boolean mayBlock) {
         submission.startNs = deadline.startNs();
-        awaitValue(deadline, () -> "too many pending commands; " + core.describeDelay(), () -> {
-            checkOpen();
+        monitor.awaitValue(deadline, () -> "too many pending commands; " + describeDelay(), () -> {
+            monitor.checkOpen();
             if (core.submissions.isFull() && !mayBlock) {
                 throw new GatunException("replica " + name + ": too many pending commands", CsError.TRY_AGAIN);
             }
@@ -431,52 +360,17 @@ final class GroupReplica implements Replica {
     private byte[] commit(final SubmittedCommand submission, final Deadline deadline) {
         checkMayBlock();
         enqueue(submission, deadline, true);
+        return awaitResult(submission, deadline);
+    }
+
+    private byte[] awaitResult(final SubmittedCommand submission, final Deadline deadline) {
         try {
-            return await(submission.result, deadline, core::describeDelay);
+            return monitor.await(submission.result, deadline, this::describeDelay);
         } catch (final GatunException e) {
-            synchronized (lock) {
+            synchronized (monitor) {
                 core.submissions.abandon(submission);
             }
             throw e;
-        }
-    }
-
-    /** Evaluates a condition under the lock, now and after each event, until it returns a value. */
-    private <T> T awaitValue(final Deadline deadline, final Supplier<String> cause, final Supplier<T> condition) {
-        while (true) {
-            final CompletableFuture<Void> event;
-            synchronized (lock) {
-                final T value = condition.get();
-                if (value != null) {
-                    return value;
-                }
-                event = nextEvent == null ? new CompletableFuture<>() : nextEvent;
-                nextEvent = event;
-                if (deadline.remainingNs() <= 0) {
-                    throw timedOut(cause);
-                }
-            }
-            await(event, deadline, cause);
-        }
-    }
-
-    /** Waits for a future. The cause of a timeout is evaluated under the lock. */
-    private <T> T await(final CompletableFuture<T> future, final Deadline deadline, final Supplier<String> cause) {
-        try {
-            return future.get(deadline.remainingNs(), TimeUnit.NANOSECONDS);
-        } catch (final TimeoutException e) {
-            throw timedOut(cause);
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new GatunException("interrupted", CsError.INTERRUPT, e);
-        } catch (final ExecutionException e) {
-            throw (GatunException) e.getCause();
-        }
-    }
-
-    private GatunException timedOut(final Supplier<String> cause) {
-        synchronized (lock) {
-            return new GatunException("replica " + name + " timed out: " + cause.get(), CsError.TIMEOUT);
         }
     }
 
@@ -486,6 +380,27 @@ final class GroupReplica implements Replica {
         final SubmittedCommand submission = new SubmittedCommand(null, () -> evaluate(query));
         commit(submission, new Deadline(timeout));
         return ((Supplier<T>) submission.queryResult).get();
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The result is that of evaluate.
+    public <T> T readLocal(final Supplier<T> query, final Duration timeout) {
+        checkMayBlock();
+        final SubmittedCommand read = new SubmittedCommand(null, () -> evaluate(query));
+        synchronized (monitor) {
+            monitor.checkOpen();
+            core.readLocally(read);
+        }
+        awaitResult(read, new Deadline(timeout));
+        return ((Supplier<T>) read.queryResult).get();
+    }
+
+    @Override
+    public void backup(final Path file, final Duration timeout) throws IOException {
+        final Supplier<Snapshot> captured = read(() -> Backup.capture(machine, temporaryDirectory), timeout);
+        try (Snapshot snapshot = captured.get()) {
+            Backup.write(file, snapshot);
+        }
     }
 
     /** Runs a query, and returns a supplier that returns its result or throws its exception. */
@@ -511,12 +426,12 @@ final class GroupReplica implements Replica {
 
     @Override
     public void initialize(final Duration timeout) {
-        choose(new Deadline(timeout), core::initialize);
+        recover(Outcome.INITIALIZE, null, new Deadline(timeout));
     }
 
     @Override
     public void recoverFromSurvivor(final Duration timeout) {
-        choose(new Deadline(timeout), () -> core.recover(null));
+        recover(Outcome.RECOVER_FROM_SURVIVOR, null, new Deadline(timeout));
     }
 
     @Override
@@ -524,47 +439,55 @@ final class GroupReplica implements Replica {
         final Deadline deadline = new Deadline(timeout);
         checkMayBlock();
         try (Snapshot copy = snapshotOf(snapshot::transferTo)) {
-            choose(deadline, () -> core.recover(copy.retain()));
+            recover(Outcome.RECOVER_FROM_SNAPSHOT, copy, deadline);
         }
     }
 
     @Override
     public void recoverEmpty(final Duration timeout) {
-        choose(new Deadline(timeout), () -> core.recover(initialState.retain()));
+        recover(Outcome.RECOVER_FROM_SNAPSHOT, initialState, new Deadline(timeout));
     }
 
-    private void choose(final Deadline deadline, final Runnable choice) {
+    private void recover(final Outcome outcome, final Snapshot snapshot, final Deadline deadline) {
         checkMayBlock();
-        update(choice);
+        final long[] stateId = {0};
+        update(() -> stateId[0] = core.recover(outcome, snapshot == null ? null : snapshot.retain()));
         try {
             awaitReady(deadline);
         } catch (final GatunException e) {
-            update(core::cancelChoice);
+            update(core::cancelRecovery);
             throw e;
+        }
+        if (snapshot != null && status().stateId() != stateId[0]) {
+            throw new GatunException(
+                    "replica " + name
+                            + " has an intact state, which was not replaced. To replace it, stop all replicas,"
+                            + " start them with empty directories, and recover before any of them calls initialize",
+                    CsError.EXIST);
         }
     }
 
     @Override
     public void changeVoters(final Set<Integer> nodeIds, final Duration timeout) {
-        if (nodeIds.isEmpty() || !Election.requiresMajority(policy)) {
-            throw new IllegalArgumentException("voters need a majority policy and at least one node: " + nodeIds);
+        if (nodeIds.isEmpty()) {
+            throw new IllegalArgumentException("there must be at least one voter");
         }
         final Deadline deadline = new Deadline(timeout);
         // Catch up first, so that a loss that is already repaired is not reported below.
         awaitReady(deadline);
-        final VoterSet wanted = VoterSet.majorityOf(nodeIds);
-        synchronized (lock) {
-            checkOpen();
+        final VoterSet wanted = VoterSet.of(nodeIds);
+        synchronized (monitor) {
+            monitor.checkOpen();
             if (core.requestedVoters() != null) {
                 throw new GatunException("replica " + name + " is already changing its voters", CsError.BUSY);
             }
             core.requestVoters(wanted);
         }
         try {
-            awaitValue(deadline, () -> core.describeDelay(wanted), () -> {
-                checkOpen();
-                if (core.status().phase() == Phase.STATE_LOST) {
-                    throw core.loss();
+            monitor.awaitValue(deadline, () -> core.report().describeDelay(wanted), () -> {
+                monitor.checkOpen();
+                if (core.report().status().phase() == Phase.STATE_LOST) {
+                    throw core.report().loss();
                 }
                 return wanted.equals(core.requestedVoters()) ? null : true;
             });
@@ -579,21 +502,22 @@ final class GroupReplica implements Replica {
 
     @Override
     public ReplicaStatus status() {
-        synchronized (lock) {
-            return isClosed || failure != null
-                    ? core.status(failure == null ? Phase.CLOSED : Phase.FAILED, reason().getMessage())
-                    : core.status();
+        synchronized (monitor) {
+            return monitor.isStopped()
+                    ? core.report()
+                            .status(
+                                    monitor.hasFailed() ? Phase.FAILED : Phase.CLOSED,
+                                    monitor.reason().getMessage())
+                    : core.report().status();
         }
     }
 
     @Override
     public void awaitClosed(final Duration timeout) {
         checkMayBlock();
-        awaitValue(new Deadline(timeout), () -> "it is still running", () -> {
-            if (failure != null) {
-                throw reason();
-            }
-            return isClosed ? true : null;
+        monitor.awaitValue(new Deadline(timeout), () -> "it is still running", () -> {
+            monitor.checkNotFailed();
+            return monitor.isClosed() ? true : null;
         });
     }
 
@@ -604,29 +528,23 @@ final class GroupReplica implements Replica {
 
     private void close(final long timeoutNs) {
         List<SubmittedCommand> pending = List.of();
-        final CompletableFuture<Void> waiters;
-        synchronized (lock) {
-            if (!isClosed) {
-                isClosed = true;
-                core.submissions.rejectUpTo(Long.MAX_VALUE, reason());
+        synchronized (monitor) {
+            if (monitor.close()) {
+                core.submissions.rejectUpTo(Long.MAX_VALUE, monitor.reason());
                 pending = core.submissions.drainCompleted();
                 core.close();
                 initialState.close();
-                applier.shutdown();
-                if (disk != null) {
-                    storage.execute(this::closeDisk);
-                }
-                storage.shutdown();
+                host.shutdown(monitor.hasFailed() ? () -> {} : core.context.store::close, this::closeDisk);
             }
-            waiters = takeWaiters();
         }
-        complete(pending, waiters);
+        complete(pending);
         if (group != null) {
             group.close();
+            health.publish(status());
         }
+        health.close();
         onClose.run();
-        storage.awaitTermination(timeoutNs);
-        sender.interrupt();
+        host.awaitTermination(timeoutNs);
         timer.interrupt();
     }
 

@@ -30,10 +30,10 @@ public final class GroupReplicaProvider implements ReplicaProvider {
         final Deadline deadline = new Deadline(options.startTimeout());
         // On a thread of its own, because neither a stalled disk nor the state machine heeds the deadline.
         final CompletableFuture<GroupReplica> loaded = CompletableFuture.supplyAsync(
-                () -> new GroupReplica(name, machine, options, isInListener, onClose).load(),
+                () -> new GroupReplica(gatun, name, machine, options, isInListener, onClose).load(),
                 task -> Thread.ofPlatform().name("gatun-replica-start").daemon().start(task));
         try {
-            return loaded.get(deadline.remainingNs(), TimeUnit.NANOSECONDS).start(gatun, deadline);
+            return loaded.get(deadline.remainingNs(), TimeUnit.NANOSECONDS).start(deadline);
         } catch (final ExecutionException e) {
             if (e.getCause() instanceof final Error error) {
                 throw error;
@@ -48,8 +48,7 @@ public final class GroupReplicaProvider implements ReplicaProvider {
                     CsError.TIMEOUT);
         } catch (final InterruptedException e) {
             loaded.thenAccept(GroupReplica::close);
-            Thread.currentThread().interrupt();
-            throw new GatunException("interrupted", CsError.INTERRUPT, e);
+            throw EventMonitor.interrupted(e);
         }
     }
 }

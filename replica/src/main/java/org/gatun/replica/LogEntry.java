@@ -1,65 +1,43 @@
 package org.gatun.replica;
 
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A command in the replicated log.
+ * A batch in the replicated log, in which each command has an index. A new state begins with an entry that has no
+ * commands and skips to its origin.
  *
- * @param replica the id of the replica that submitted it
- * @param number its sequence number at that replica, starting at 1
- * @param firstPending the lowest sequence number whose result that replica still needs
- * @param command the command, or {@code null} for a no-op, which serves as a read barrier
+ * @param previousIndex the last index of the entry before it
+ * @param end the log up to and including this entry
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared, and the command is not copied.
-record LogEntry(long replica, long number, long firstPending, byte[] command) {
-    private static final int HEADER_LENGTH = 3 * Long.BYTES + 1;
-
-    /** The approximate heap usage of a queued entry without its command, in bytes. */
-    static final int OVERHEAD_BYTES = 128;
+record LogEntry(long previousIndex, LogPrefix end, Batch batch) {
+    /** The approximate heap usage of an entry without its batch, in bytes. */
+    private static final int OVERHEAD_BYTES = 128;
 
     /** Returns the approximate heap usage in bytes. */
     long footprint() {
-        return (long) OVERHEAD_BYTES + length();
+        return (long) OVERHEAD_BYTES + batch.length();
+    }
+
+    static LogEntry of(final byte[] bytes) {
+        final ByteBuffer buffer = ByteBuffer.wrap(bytes);
+        return new LogEntry(buffer.getLong(), LogPrefix.get(buffer), Batch.get(buffer));
     }
 
     byte[] toBytes() {
-        return put(ByteBuffer.allocate(length())).array();
+        final ByteBuffer buffer = ByteBuffer.allocate(Long.BYTES + LogPrefix.LENGTH + batch.length());
+        return batch.put(end.put(buffer.putLong(previousIndex))).array();
     }
 
-    int length() {
-        return HEADER_LENGTH + (command == null ? 0 : command.length);
-    }
-
-    ByteBuffer put(final ByteBuffer buffer) {
-        buffer.putLong(replica).putLong(number).putLong(firstPending).put((byte) (command == null ? 0 : 1));
-        return command == null ? buffer : buffer.put(command);
-    }
-
-    /** Reads an entry that is preceded by its length. */
     static LogEntry read(final DataInputStream in) throws IOException {
-        return get(ByteBuffer.wrap(in.readNBytes(in.readInt())));
+        return of(in.readNBytes(in.readInt()));
     }
 
-    /** Decodes an entry that extends to the end of the buffer. */
-    static LogEntry get(final ByteBuffer buffer) {
-        final long replica = buffer.getLong();
-        final long number = buffer.getLong();
-        final long firstPending = buffer.getLong();
-        final boolean isCommand = buffer.get() != 0;
-        final byte[] command = new byte[buffer.remaining()];
-        buffer.get(command);
-        return new LogEntry(replica, number, firstPending, isCommand ? command : null);
-    }
-
-    /** Returns the running checksum of a log after this entry. The header determines the command, so it suffices. */
-    long updateChecksum(final long checksum) {
-        return mix(mix(mix(checksum, replica), command == null ? -number : number), firstPending);
-    }
-
-    /** Adds a value to a running checksum, by Fibonacci hashing. */
-    static long mix(final long checksum, final long value) {
-        return Long.rotateLeft((checksum ^ value) * 0x9E3779B97F4A7C15L, 29);
+    void write(final DataOutputStream out) throws IOException {
+        final byte[] bytes = toBytes();
+        out.writeInt(bytes.length);
+        out.write(bytes);
     }
 }

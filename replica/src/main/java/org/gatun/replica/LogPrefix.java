@@ -3,11 +3,11 @@ package org.gatun.replica;
 import java.nio.ByteBuffer;
 
 /**
- * Identifies the entries of a log up to and including an index, whatever epochs they were accepted in.
+ * Identifies a log up to and including an index, as an index and a term do in Raft.
  *
- * @param checksum the {@linkplain LogEntry#updateChecksum running checksum} of those entries
+ * @param epochId the {@linkplain Epoch#id id} of the epoch in which the last entry was delivered
  */
-record LogPrefix(long index, long checksum) {
+record LogPrefix(long index, long epochId) {
     static final LogPrefix EMPTY = new LogPrefix(0, 0);
     static final int LENGTH = 2 * Long.BYTES;
 
@@ -16,16 +16,6 @@ record LogPrefix(long index, long checksum) {
     }
 
     ByteBuffer put(final ByteBuffer buffer) {
-        return buffer.putLong(index).putLong(checksum);
-    }
-
-    /** Returns the same entries, followed by unused indexes up to this one. A new state begins with such a gap. */
-    LogPrefix skipTo(final long lastUnused) {
-        return new LogPrefix(lastUnused, checksum);
-    }
-
-    /** Returns the prefix that ends with the next entry. */
-    LogPrefix plus(final LogEntry entry) {
-        return new LogPrefix(index + 1, entry.updateChecksum(checksum));
+        return buffer.putLong(index).putLong(epochId);
     }
 }

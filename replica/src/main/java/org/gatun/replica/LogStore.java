@@ -1,39 +1,57 @@
 package org.gatun.replica;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
 /**
  * Receives the changes to a {@link ReplicatedLog}. The default methods are those of a replica in memory, which keeps
- * nothing. No method blocks. Confined to the core's events.
+ * nothing. Except for {@link #read}, no method blocks, and all are confined to events.
  */
 interface LogStore {
     LogStore NONE = new LogStore() {};
 
-    /** Returns whether a change takes time to become stable. */
-    default boolean isDurable() {
-        return false;
-    }
-
-    default void append(final long index, final LogEntry entry) {}
+    default void append(final LogEntry entry) {}
 
     /** Deletes the entries after this index. */
     default void truncateAfter(final long index) {}
 
     /**
-     * Replaces the snapshot, and deletes the entries up to and including this index.
+     * Replaces the snapshot, and deletes all entries.
      *
-     * @param snapshot the new snapshot, of which this method takes over one reference
+     * @param snapshot the state after the given entries, of which this method takes over one reference
      */
-    default void replaceUpTo(final long index, final Snapshot snapshot) {
+    default void replace(final LogPrefix included, final Snapshot snapshot) {
         snapshot.close();
     }
 
-    /** Runs an action, now or as a later event, when the log and the replica's position are stable as they are now. */
+    /** Records a change of the replica's position that the next {@link #sync} must make stable. */
+    default void onPositionChange() {}
+
+    /** Records a change of the position that no vote depends on. It is stored with the next write, or after a tick. */
+    default void onHint() {}
+
+    default void onTick() {}
+
+    /** Runs an action, now or as a later event, when all changes so far are stable. */
     default void sync(final Runnable action) {
         action.run();
     }
 
-    /** Returns whether the log has grown enough to be replaced by a snapshot. If so, it starts counting again. */
-    default boolean takeCompactionRequest() {
-        return false;
+    /**
+     * Replaces the committed entries with a snapshot in the background, if the log has grown enough.
+     *
+     * @param source queues a snapshot of the committed entries, and passes it on, or {@code null} after a failure
+     */
+    default void compactIfDue(final Consumer<Consumer<Snapshot>> source) {}
+
+    /**
+     * Reads the entries after an index, up to the end of a committed prefix. Blocks. Thread-safe.
+     *
+     * @return the entries, or {@code null} if some are not stored or they exceed the limit
+     */
+    default List<LogEntry> read(final long after, final LogPrefix upTo, final long maxBytes) throws IOException {
+        return null;
     }
 
     /** Returns the approximate heap usage of the changes that have not been written, in bytes. */
@@ -45,4 +63,7 @@ interface LogStore {
     default boolean isWriting() {
         return false;
     }
+
+    /** Queues a last write. */
+    default void close() {}
 }

@@ -7,34 +7,53 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
- * The beginning of a snapshot, which the protocol reads. The state of the {@link Applier} follows it.
+ * The part of a snapshot or a transfer that the protocol reads.
  *
+ * @param hasState whether the state of the {@link Applier} follows. Otherwise the receiver has that state
  * @param committed the entries that the state includes
- * @param uncommitted the accepted entries after those
+ * @param epochs the ids of the latest epochs among those entries, by the first index of each
+ * @param entries the entries after those
  */
-record LogTail(LogPrefix committed, List<LogEntry> uncommitted) {
-    static final LogTail EMPTY = new LogTail(LogPrefix.EMPTY, List.of());
+record LogTail(boolean hasState, LogPrefix committed, NavigableMap<Long, Long> epochs, List<LogEntry> entries) {
+    /** Returns the tail of a state that has no entries. */
+    static LogTail at(final LogPrefix origin) {
+        return new LogTail(true, origin, new TreeMap<>(Map.of(origin.index(), origin.epochId())), List.of());
+    }
 
     static LogTail read(final InputStream in) throws IOException {
         final DataInputStream data = new DataInputStream(in);
-        final LogPrefix committed = new LogPrefix(data.readLong(), data.readLong());
-        final List<LogEntry> uncommitted = new ArrayList<>();
+        final LogTail tail = new LogTail(
+                data.readBoolean(),
+                new LogPrefix(data.readLong(), data.readLong()),
+                new TreeMap<>(),
+                new ArrayList<>());
         for (int i = data.readInt(); i > 0; i--) {
-            uncommitted.add(LogEntry.read(data));
+            tail.epochs.put(data.readLong(), data.readLong());
         }
-        return new LogTail(committed, uncommitted);
+        for (int i = data.readInt(); i > 0; i--) {
+            tail.entries.add(LogEntry.read(data));
+        }
+        return tail;
     }
 
     void write(final OutputStream out) throws IOException {
         final DataOutputStream data = new DataOutputStream(out);
+        data.writeBoolean(hasState);
         data.writeLong(committed.index());
-        data.writeLong(committed.checksum());
-        data.writeInt(uncommitted.size());
-        for (final LogEntry entry : uncommitted) {
-            data.writeInt(entry.length());
-            data.write(entry.toBytes());
+        data.writeLong(committed.epochId());
+        data.writeInt(epochs.size());
+        for (final Map.Entry<Long, Long> epoch : epochs.entrySet()) {
+            data.writeLong(epoch.getKey());
+            data.writeLong(epoch.getValue());
+        }
+        data.writeInt(entries.size());
+        for (final LogEntry entry : entries) {
+            entry.write(data);
         }
     }
 }

@@ -5,48 +5,59 @@ import java.util.Comparator;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.gatun.GatunException;
-import org.gatun.Group;
+import org.gatun.spi.DatagramGroup;
 
 /**
  * Sends a replica's messages without blocking the caller. Under backpressure they wait for a sender thread, and other
- * kinds overtake the commands, so that a loaded replica does not appear to hang. Thread-safe.
+ * kinds overtake the commands, so that a loaded replica does not appear to hang. Calls of {@link #add} must not be
+ * concurrent.
  */
 final class Outbox {
-    private record Queued(boolean isCommand, long sequence, ByteBuffer message) {}
-
+    /** The node id that stands for a multicast. */
+    static final int ALL = 0;
     /** Maximum size in bytes of a message that is offered on the calling thread. Longer ones take too long to send. */
-    static final int MAX_INLINE_BYTES = 16 * 1024;
+    static final int MAX_INLINE_BYTES = 64 * 1024;
+
+    private record Queued(boolean isCommand, long sequence, int nodeId, ByteBuffer message) {}
 
     private final BlockingQueue<Queued> queue = new PriorityBlockingQueue<>(
             1, Comparator.comparing(Queued::isCommand).thenComparingLong(Queued::sequence));
-    private final AtomicLong sequence = new AtomicLong();
     /** Number of queued or in-progress sends, which the fast path must not overtake. */
     private final AtomicInteger queuedSends = new AtomicInteger();
 
-    /** Offers a message to the group, or else queues it. Calls must not be concurrent. */
-    void add(final Group group, final ByteBuffer message) {
-        if (queuedSends.get() > 0 || !tryOffer(group, message)) {
+    private long sequence;
+
+    /** Offers a message to the group, or else queues it. */
+    void add(final DatagramGroup group, final int nodeId, final ByteBuffer message) {
+        if (queuedSends.get() > 0 || message.remaining() > MAX_INLINE_BYTES || !tryOffer(group, nodeId, message)) {
             queuedSends.incrementAndGet();
-            queue.add(new Queued(ReplicaMessages.isCommand(message), sequence.incrementAndGet(), message));
+            queue.add(new Queued(ReplicaMessages.isCommand(message), ++sequence, nodeId, message));
         }
     }
 
-    private static boolean tryOffer(final Group group, final ByteBuffer message) {
+    private static boolean tryOffer(final DatagramGroup group, final int nodeId, final ByteBuffer message) {
         try {
-            return message.remaining() <= MAX_INLINE_BYTES && group.offer(message);
+            return nodeId == ALL ? group.offer(message) : group.offerDatagram(nodeId, message);
         } catch (final GatunException e) {
             return false;
         }
     }
 
-    /** Passes the queued messages to a blocking send, until the calling thread is interrupted. */
-    void drain(final Consumer<ByteBuffer> send) {
+    /**
+     * Passes the queued multicasts to a blocking send, until the calling thread is interrupted. A datagram is offered
+     * once more, and then dropped.
+     */
+    void drain(final DatagramGroup group, final Consumer<ByteBuffer> send) {
         try {
             while (true) {
-                send.accept(queue.take().message());
+                final Queued next = queue.take();
+                if (next.nodeId == ALL) {
+                    send.accept(next.message);
+                } else {
+                    tryOffer(group, next.nodeId, next.message);
+                }
                 queuedSends.decrementAndGet();
             }
         } catch (final InterruptedException e) {

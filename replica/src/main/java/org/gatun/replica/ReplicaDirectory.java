@@ -18,22 +18,26 @@ final class ReplicaDirectory {
     private ReplicaDirectory() {}
 
     /**
-     * Opens the store in a directory, and creates both if they do not exist.
+     * Opens the store in a directory, and creates both if they do not exist. The parent must exist, because its absence
+     * usually means that a volume is not mounted.
      *
      * @throws IOException if the directory is not writable, in use, damaged or that of another replica
      * @throws IllegalStateException if RocksDB is missing
      */
-    static KeyValueStore open(final Path directory, final String name) throws IOException {
-        final KeyValueStore store;
+    static Disk open(final Path directory, final String name) throws IOException {
+        if (!Files.isDirectory(directory.toAbsolutePath().resolve("..").normalize())) {
+            throw new IOException("its parent does not exist. Mount the volume, or create the parent");
+        }
+        final Disk store;
         try {
-            store = RocksDbStore.open(Files.createDirectories(directory));
+            store = RocksDbDisk.open(Files.createDirectories(directory));
         } catch (final NoClassDefFoundError e) {
             throw new IllegalStateException(
                     "a replica with a directory needs org.rocksdb:rocksdbjni, which is missing", e);
         }
         try {
             final List<String> owners = new ArrayList<>();
-            store.scan(NAME, AFTER_NAME, (key, value) -> owners.add(new String(value, UTF_8)));
+            store.scan(NAME, AFTER_NAME, value -> owners.add(new String(value, UTF_8)));
             if (!owners.isEmpty() && !owners.contains(name)) {
                 throw new IOException("it belongs to " + owners.getFirst());
             }

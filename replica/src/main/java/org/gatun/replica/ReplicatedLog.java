@@ -1,169 +1,189 @@
 package org.gatun.replica;
 
+import static org.gatun.replica.ReplicaFailure.check;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * One replica's copy of the log: the accepted entries that are not yet committed. Committed entries go to the state
- * machine, and all changes to the store. Not thread-safe.
+ * One replica's copy of the log. Committed entries go to the state machine, and all changes to the store. The latest
+ * committed entries stay on the heap, for replicas that catch up. Confined to events.
  */
 final class ReplicatedLog {
+    /** The number of epochs with entries after which a diverged replica is no longer recognized. */
+    private static final int MAX_EPOCHS = 1000;
+
     private final ApplierQueue applier;
     private final LogStore store;
-    private final Deque<LogEntry> accepted = new ArrayDeque<>();
-    /** The entries that have been passed to the state machine. */
+    private final long maxRetainedBytes;
+    private final Deque<LogEntry> retained = new ArrayDeque<>();
+    private final Deque<LogEntry> uncommitted = new ArrayDeque<>();
+    /** See {@link LogTail#epochs}. */
+    private NavigableMap<Long, Long> epochs = new TreeMap<>(Map.of(0L, 0L));
+    /** The entries before the retained ones. */
+    private LogPrefix base = LogPrefix.EMPTY;
+
     private LogPrefix committed = LogPrefix.EMPTY;
-
-    /** The number of entries that have been committed, and how many of them the stored snapshot includes. */
-    private long commits;
-
-    private long compactedCommits;
-
+    private long retainedBytes;
     private boolean isPristine = true;
-    /** Number of times that the state has been replaced, which makes an earlier snapshot obsolete. */
-    private long replacements;
 
-    ReplicatedLog(final ApplierQueue applier, final LogStore store) {
+    ReplicatedLog(final ApplierQueue applier, final LogStore store, final long maxRetainedBytes) {
         this.applier = applier;
         this.store = store;
+        this.maxRetainedBytes = maxRetainedBytes;
     }
 
-    /** Returns a snapshot for {@link #reset}, which the caller must close. */
+    /** Returns a snapshot for {@link #reset}, which the caller must close. Its position is a placeholder. */
     static Snapshot snapshotOf(final Path temporaryDirectory, final Snapshot.Source machineState) throws IOException {
         return Snapshot.of(temporaryDirectory, out -> {
-            LogTail.EMPTY.write(out);
+            LogTail.at(LogPrefix.EMPTY).write(out);
             Applier.writeEmptyHeader(out);
             machineState.writeTo(out);
         });
     }
 
-    /** Continues from what the store held at the start. */
-    void recover(final DurableLogStore.Recovered stored) {
-        committed = stored.header().committed();
-        isPristine = stored.header().position().has(LogPosition.PRISTINE);
-        commits = stored.header().committedEntries();
-        accepted.addAll(stored.uncommitted());
-        applier.replay(stored);
-    }
-
-    /** Returns whether this log has never accepted an entry or restored a snapshot. */
+    /** Returns whether this log has never had a command or a snapshot. */
     boolean isPristine() {
         return isPristine;
-    }
-
-    /** Returns the number of committed entries that the store holds. */
-    long storedCommits() {
-        return commits - compactedCommits;
     }
 
     LogPrefix committed() {
         return committed;
     }
 
-    /** Returns the index of the last accepted entry. */
+    /** Returns the entries that are no longer on the heap. */
+    LogPrefix base() {
+        return base;
+    }
+
+    /** Returns the last index. */
     long length() {
-        return committed.index() + accepted.size();
+        return uncommitted.isEmpty()
+                ? committed.index()
+                : uncommitted.getLast().end().index();
     }
 
-    /** Returns what a snapshot begins with if it is queued now. */
-    LogTail tail() {
-        return new LogTail(committed, List.copyOf(accepted));
-    }
-
-    /** Renumbers the uncommitted entries so that the last one has the given index. */
-    void rebase(final long index) {
-        if (index != length()) {
-            final List<LogEntry> entries = List.copyOf(accepted);
-            store.truncateAfter(committed.index());
-            accepted.clear();
-            committed = committed.skipTo(index - entries.size());
-            accept(entries);
+    /** Returns the id of the epoch in which an index was used: 0 if it was not, or {@code null} if that is unknown. */
+    Long epochAt(final long index) {
+        if (index > committed.index()) {
+            return uncommitted.stream()
+                    .filter(entry -> entry.end().index() >= index)
+                    .mapToLong(entry -> entry.end().epochId())
+                    .findFirst()
+                    .orElse(0);
         }
+        final Map.Entry<Long, Long> epoch = epochs.floorEntry(index);
+        return epoch == null ? null : epoch.getValue();
     }
 
-    void accept(final Collection<LogEntry> entries) {
-        for (final LogEntry entry : entries) {
-            isPristine = false;
-            accepted.add(entry);
-            store.append(length(), entry);
-        }
+    /** Returns the entries on the heap that end after the first index, up to and including the second. */
+    List<LogEntry> entries(final long after, final long upTo) {
+        return Stream.concat(retained.stream(), uncommitted.stream())
+                .filter(entry -> entry.end().index() > after && entry.end().index() <= upTo)
+                .toList();
     }
 
-    /** Commits accepted entries up to the given index, or until none are left. */
+    /** Returns what a snapshot begins with if it is queued now, with the uncommitted entries up to an index. */
+    LogTail tail(final long upTo) {
+        return new LogTail(true, committed, new TreeMap<>(epochs), entries(committed.index(), upTo));
+    }
+
+    void append(final LogEntry entry) {
+        add(entry);
+        store.append(entry);
+    }
+
+    private void add(final LogEntry entry) {
+        check(entry.previousIndex() == length(), "the log has no holes");
+        isPristine &= entry.batch().count() == 0;
+        uncommitted.add(entry);
+    }
+
+    /** Commits the entries up to an index, which the log must have. */
     void commit(final long index) {
-        while (committed.index() < index && !accepted.isEmpty()) {
-            commits++;
-            committed = committed.plus(accepted.peek());
-            applier.add(committed, accepted.poll());
+        check(index <= length(), "a replica commits only what it has");
+        final List<LogEntry> entries = new ArrayList<>();
+        while (committed.index() < index) {
+            entries.add(commitFirst());
         }
-        applier.flush();
-        if (store.takeCompactionRequest()) {
-            compact();
+        if (!entries.isEmpty()) {
+            applier.apply(entries);
+            store.onHint();
+            store.compactIfDue(onTaken -> applier.snapshot(tail(0), () -> false, onTaken, _ -> onTaken.accept(null)));
         }
     }
 
-    /**
-     * Commits the entries that another replica of this state has committed, provided that this log has all of them.
-     *
-     * @return true if they are committed here
-     */
-    boolean commitIfAccepted(final LogPrefix theirs) {
-        LogPrefix own = committed;
-        for (final Iterator<LogEntry> entries = accepted.iterator();
-                own.index() < theirs.index() && entries.hasNext(); ) {
-            own = own.plus(entries.next());
+    private LogEntry commitFirst() {
+        final LogEntry entry = uncommitted.remove();
+        if (entry.end().epochId() != committed.epochId()) {
+            epochs.put(entry.previousIndex() + 1, entry.end().epochId());
+            if (epochs.size() > MAX_EPOCHS) {
+                epochs.pollFirstEntry();
+            }
         }
-        if (own.equals(theirs)) {
-            commit(theirs.index());
+        committed = entry.end();
+        retained.add(entry);
+        retainedBytes += entry.footprint();
+        while (retainedBytes > maxRetainedBytes) {
+            retainedBytes -= retained.getFirst().footprint();
+            base = retained.removeFirst().end();
         }
-        return theirs.index() <= committed.index();
+        return entry;
     }
 
-    /** Replaces the stored log with a snapshot. After a failure, the log keeps growing until the next attempt. */
-    private void compact() {
-        final long index = committed.index();
-        final long includedCommits = commits;
-        final long replacementsBefore = replacements;
-        applier.snapshot(
-                new LogTail(committed, List.of()),
-                () -> false,
-                snapshot -> {
-                    if (replacements == replacementsBefore) {
-                        compactedCommits = includedCommits;
-                        store.replaceUpTo(index, snapshot);
-                        store.sync(() -> {});
-                    } else {
-                        snapshot.close();
-                    }
-                },
-                failure -> {});
-    }
-
-    /**
-     * Replaces the log and the state with a snapshot.
-     *
-     * @param tail the beginning of the snapshot
-     * @param candidates the submissions that the snapshot may include
-     */
-    void restore(final Snapshot snapshot, final LogTail tail, final List<SubmittedCommand> candidates) {
-        compactedCommits = commits;
-        replacements++;
-        isPristine = false;
-        store.truncateAfter(tail.committed().index());
-        store.replaceUpTo(tail.committed().index(), snapshot.retain());
-        applier.restore(snapshot.retain(), candidates);
-        committed = tail.committed();
-        accepted.clear();
-        accept(tail.uncommitted());
+    /** Replaces the uncommitted entries or, if the transfer has a state, everything. */
+    void install(final Snapshot transfer, final LogTail tail) {
+        if (tail.hasState()) {
+            store.replace(tail.committed(), transfer.retain());
+            applier.restore(transfer.retain(), null);
+            startAt(tail);
+        } else {
+            check(tail.committed().equals(committed), "a transfer of entries continues the committed ones");
+            store.truncateAfter(committed.index());
+            uncommitted.clear();
+        }
+        tail.entries().forEach(this::append);
     }
 
     /** Replaces the state with one from {@link #snapshotOf}, and forgets all entries and results. */
-    void reset(final Snapshot snapshot) {
-        restore(snapshot, LogTail.EMPTY, List.of());
+    void reset(final Snapshot snapshot, final LogPrefix origin) {
+        install(snapshot, LogTail.at(origin));
+    }
+
+    private void startAt(final LogTail tail) {
+        isPristine = false;
+        base = tail.committed();
+        committed = base;
+        epochs = new TreeMap<>(tail.epochs());
+        epochs.putIfAbsent(base.index(), base.epochId());
+        retained.clear();
+        retainedBytes = 0;
+        uncommitted.clear();
+    }
+
+    /** Begins to load a directory that has a snapshot. */
+    void loadSnapshot(final LogTail tail) {
+        startAt(tail);
+    }
+
+    /** Loads the next entry of a directory. */
+    void loadEntry(final LogEntry entry, final boolean isCommitted) {
+        add(entry);
+        if (isCommitted) {
+            commitFirst();
+        }
+    }
+
+    /** Ends the load, and queues the stored snapshot, which may be {@code null}, and the committed entries after it. */
+    void replay(final Snapshot snapshot, final Snapshot entries) {
+        applier.restore(snapshot, entries);
     }
 }

@@ -2,15 +2,15 @@ package org.gatun.replica;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
-import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * A serialized state of any size, of which at most one MiB is on the heap. The rest is in an unlinked temporary file
@@ -25,14 +25,16 @@ final class Snapshot implements AutoCloseable {
     private static final int HEAP_BYTES = 1024 * 1024;
     private static final int BUFFER_BYTES = 64 * 1024;
 
-    private final ByteArrayOutputStream head = new ByteArrayOutputStream();
-    /** Not a channel, which an interrupt of the calling thread would close. */
-    private RandomAccessFile tail;
-
+    private final CRC32C checksum = new CRC32C();
     /** Guards the position in the file, which all streams share. */
     private final Object filePointer = new Object();
 
     private final Path directory;
+    private byte[] head = new byte[0];
+    private int headLength;
+    /** Not a channel, which an interrupt of the calling thread would close. */
+    private RandomAccessFile tail;
+
     private long length;
     private int references = 1;
 
@@ -55,20 +57,40 @@ final class Snapshot implements AutoCloseable {
         }
     }
 
+    /** Opens a file as a snapshot, which the caller must close. It stays valid if the file is deleted. */
+    static Snapshot ofFile(final Path file) throws IOException {
+        try (Snapshot snapshot = new Snapshot(null)) {
+            snapshot.tail = new RandomAccessFile(file.toFile(), "r");
+            snapshot.length = snapshot.tail.length();
+            snapshot.open().transferTo(new CheckedOutputStream(OutputStream.nullOutputStream(), snapshot.checksum));
+            return snapshot.retain();
+        }
+    }
+
     /** Returns the length in bytes. */
     long length() {
         return length;
     }
 
+    /** Returns the CRC-32C of the content. */
+    long checksum() {
+        return checksum.getValue();
+    }
+
     void append(final byte[] bytes, final int offset, final int count) throws IOException {
-        final int onHeap = Math.min(count, HEAP_BYTES - head.size());
-        head.write(bytes, offset, onHeap);
+        final int onHeap = Math.min(count, HEAP_BYTES - headLength);
+        if (headLength + onHeap > head.length) {
+            head = Arrays.copyOf(head, Math.min(HEAP_BYTES, 2 * (headLength + onHeap)));
+        }
+        System.arraycopy(bytes, offset, head, headLength, onHeap);
+        headLength += onHeap;
         if (onHeap < count) {
             if (tail == null) {
                 tail = openTemporaryFile(directory);
             }
             tail.write(bytes, offset + onHeap, count - onHeap);
         }
+        checksum.update(bytes, offset, count);
         length += count;
     }
 
@@ -90,12 +112,12 @@ final class Snapshot implements AutoCloseable {
 
     /** Returns a stream of the whole content. Closing it has no effect on this snapshot. */
     InputStream open() {
-        final InputStream first = new ByteArrayInputStream(head.toByteArray());
-        if (tail == null) {
-            return first;
-        }
+        return new BufferedInputStream(new Reader(0), Math.clamp(length, 1, BUFFER_BYTES));
+    }
 
-        return new BufferedInputStream(new SequenceInputStream(first, new TailReader()), BUFFER_BYTES);
+    /** Returns the bytes from an offset on, or fewer at the end. */
+    byte[] read(final long offset, final int count) throws IOException {
+        return new Reader(offset).readNBytes(count);
     }
 
     /** Adds a reference, which needs its own {@link #close}. */
@@ -127,8 +149,12 @@ final class Snapshot implements AutoCloseable {
         }
     }
 
-    private final class TailReader extends InputStream {
+    private final class Reader extends InputStream {
         private long position;
+
+        Reader(final long position) {
+            this.position = position;
+        }
 
         @Override
         public int read() throws IOException {
@@ -138,12 +164,20 @@ final class Snapshot implements AutoCloseable {
 
         @Override
         public int read(final byte[] bytes, final int offset, final int count) throws IOException {
-            synchronized (filePointer) {
-                tail.seek(position);
-                final int read = tail.read(bytes, offset, count);
-                position += Math.max(read, 0);
-                return read;
+            final int read;
+            if (position >= length) {
+                return count == 0 ? 0 : -1;
+            } else if (position < headLength) {
+                read = Math.min(count, headLength - (int) position);
+                System.arraycopy(head, (int) position, bytes, offset, read);
+            } else {
+                synchronized (filePointer) {
+                    tail.seek(position - headLength);
+                    read = tail.read(bytes, offset, count);
+                }
             }
+            position += Math.max(read, 0);
+            return read;
         }
     }
 }

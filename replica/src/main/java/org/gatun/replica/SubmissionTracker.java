@@ -1,50 +1,74 @@
 package org.gatun.replica;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.Deque;
 import java.util.List;
-import java.util.SequencedMap;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.gatun.GatunException;
+import org.gatun.ipc.api.CsError;
+import org.gatun.replica.DeduplicationTable.Result;
 
-/** Tracks the commands that this process has submitted until they complete. Not thread-safe. */
+/**
+ * Tracks the commands and reads of this process until they complete. A read is not sent itself: it runs once a batch
+ * that was sent after it is committed. Not thread-safe.
+ */
 final class SubmissionTracker {
     /** The limit of {@link #pendingBytes} beyond which submitters wait. */
     private static final long MAX_PENDING_BYTES = 8 * 1024 * 1024;
 
-    /** The length up to which entries share a message. With its headers, it is still sent without a thread switch. */
-    static final int MAX_BATCH_BYTES = Outbox.MAX_INLINE_BYTES / 2;
+    /** The length up to which commands share a batch. With its headers, it is still sent without a thread switch. */
+    private static final int MAX_BATCH_BYTES = Outbox.MAX_INLINE_BYTES / 2;
+
+    private static final byte[] NO_RESPONSE = {};
 
     /** Id of this replica, valid for the lifetime of its process. */
     final long replica;
 
-    private final Consumer<List<LogEntry>> sender;
-    /** Submissions that were sent and have no result yet, in the order of their sequence numbers. */
-    private final SequencedMap<Long, SubmittedCommand> sent = new LinkedHashMap<>();
-    /** Submissions waiting for an active epoch or for the delivery of a message, in order. */
-    private final Set<SubmittedCommand> unsent = new LinkedHashSet<>();
+    /** Submissions waiting for an active epoch or for the delivery of a batch. */
+    private final Deque<SubmittedCommand> unsent = new ArrayDeque<>();
+    /** Commands that were sent and have no result yet, in the order of their sequence numbers. */
+    private final Deque<SubmittedCommand> sent = new ArrayDeque<>();
+    /** Reads that wait for a commit. */
+    private final Deque<SubmittedCommand> reads = new ArrayDeque<>();
+    /** Reads that wait for the applier. */
+    private final Deque<SubmittedCommand> queries = new ArrayDeque<>();
+
+    private final List<Deque<SubmittedCommand>> pending = List.of(sent, reads, queries, unsent);
     /** Submissions that have completed or failed since they were last drained. */
     private List<SubmittedCommand> completed = new ArrayList<>();
+    /** Receives each batch, with the ordinal of the last read that it orders. It is {@code null} between epochs. */
+    private ObjLongConsumer<Batch> sender;
 
-    private int messagesInFlight;
+    private int batchesInFlight;
     private long lastNumber;
     private long lastOrdinal;
-    /** The {@linkplain SubmittedCommand#footprint footprint} of the sent and unsent submissions. */
+    /** The {@linkplain SubmittedCommand#footprint footprint} of the pending submissions. */
     private long pendingBytes;
 
-    SubmissionTracker(final long replica, final Consumer<List<LogEntry>> sender) {
+    SubmissionTracker(final long replica) {
         this.replica = replica;
-        this.sender = sender;
     }
 
+    /** Adds a command or a linearizable read. */
     void add(final SubmittedCommand submission) {
+        track(submission, unsent);
+        sendNew();
+    }
+
+    /** Adds a read that the caller passes to the applier at once. */
+    void addQuery(final SubmittedCommand read) {
+        track(read, queries);
+    }
+
+    private void track(final SubmittedCommand submission, final Deque<SubmittedCommand> queue) {
         submission.ordinal = ++lastOrdinal;
-        unsent.add(submission);
         pendingBytes += submission.footprint();
+        queue.add(submission);
     }
 
     /** Returns the {@linkplain SubmittedCommand#ordinal ordinal} of the latest submission. */
@@ -56,133 +80,147 @@ final class SubmissionTracker {
         return pendingBytes >= MAX_PENDING_BYTES;
     }
 
-    /** Numbers and sends the submissions that have not been sent yet, unless a message is in flight (Nagle's algorithm). */
-    void sendNew() {
-        if (messagesInFlight == 0) {
-            for (final SubmittedCommand submission : unsent) {
-                submission.number = ++lastNumber;
-                sent.put(submission.number, submission);
-            }
-            send(unsent);
-            unsent.clear();
+    /** Begins an epoch, or ends one with {@code null}. What is in flight may have been lost, and is sent again. */
+    void setSender(final ObjLongConsumer<Batch> epochSender) {
+        sender = epochSender;
+        batchesInFlight = 0;
+        if (sender != null && !(sent.isEmpty() && reads.isEmpty())) {
+            send(sent);
         }
-    }
-
-    /** Handles the delivery of one of this replica's own messages. */
-    void onDelivered() {
-        messagesInFlight = Math.max(0, messagesInFlight - 1);
         sendNew();
     }
 
-    /** Resends all submissions in flight, which may have been lost in an epoch change. */
-    void resend() {
-        messagesInFlight = 0;
-        send(sent.values());
+    /** Sends the submissions that have not been sent yet, unless a batch is in flight (Nagle's algorithm). */
+    private void sendNew() {
+        if (sender == null || batchesInFlight > 0 || unsent.isEmpty()) {
+            return;
+        }
+        final List<SubmittedCommand> commands = new ArrayList<>();
+        for (SubmittedCommand submission = unsent.poll(); submission != null; submission = unsent.poll()) {
+            if (submission.command == null) {
+                reads.add(submission);
+            } else {
+                submission.number = ++lastNumber;
+                sent.add(submission);
+                commands.add(submission);
+            }
+        }
+        send(commands);
     }
 
-    private void send(final Collection<SubmittedCommand> submissions) {
-        final long firstPending = sent.isEmpty() ? 0 : sent.firstEntry().getKey();
-        final List<LogEntry> batch = new ArrayList<>();
+    /** Handles the delivery of one of this replica's own batches. */
+    void onDelivered() {
+        batchesInFlight = Math.max(0, batchesInFlight - 1);
+        sendNew();
+    }
+
+    /** Sends commands in as few batches as possible. The last, which may be empty, orders the waiting reads. */
+    private void send(final Collection<SubmittedCommand> commands) {
+        final List<SubmittedCommand> batch = new ArrayList<>();
         long bytes = 0;
-        for (final SubmittedCommand submission : submissions) {
-            final LogEntry entry = new LogEntry(replica, submission.number, firstPending, submission.command);
-            if (bytes + entry.length() > MAX_BATCH_BYTES) {
-                flush(batch);
+        for (final SubmittedCommand command : commands) {
+            if (bytes + command.encodedLength() > MAX_BATCH_BYTES && !batch.isEmpty()) {
+                send(batch, 0);
+                batch.clear();
                 bytes = 0;
             }
-            batch.add(entry);
-            bytes += entry.length();
+            batch.add(command);
+            bytes += command.encodedLength();
         }
-        flush(batch);
+        send(batch, reads.isEmpty() ? 0 : reads.getLast().ordinal);
     }
 
-    private void flush(final List<LogEntry> batch) {
-        if (!batch.isEmpty()) {
-            messagesInFlight++;
-            sender.accept(batch);
-            batch.clear();
+    private void send(final List<SubmittedCommand> batch, final long lastRead) {
+        batchesInFlight++;
+        sender.accept(Batch.of(replica, sent.isEmpty() ? 0 : sent.getFirst().number, batch), lastRead);
+    }
+
+    /** Passes the reads up to an ordinal to the applier. */
+    void releaseReads(final long ordinal, final Consumer<SubmittedCommand> applier) {
+        while (!reads.isEmpty() && reads.getFirst().ordinal <= ordinal) {
+            queries.add(reads.getFirst());
+            applier.accept(reads.removeFirst());
         }
     }
 
-    /** Returns the submission in flight that an entry was sent for, or {@code null}. */
-    SubmittedCommand find(final LogEntry entry) {
-        return entry.replica() == replica ? sent.get(entry.number()) : null;
+    void completeRead(final SubmittedCommand read, final Object result) {
+        if (queries.remove(read)) {
+            read.queryResult = result;
+            read.response = NO_RESPONSE;
+            finish(read);
+        }
     }
 
-    /** Returns the submissions in flight, in order. */
-    List<SubmittedCommand> inFlight() {
-        return List.copyOf(sent.values());
+    /** Completes the pending commands that have one of these results, which are those from a sequence number on. */
+    void complete(final long firstNumber, final List<Result> results) {
+        while (!sent.isEmpty()
+                && sent.getFirst().number >= firstNumber
+                && sent.getFirst().number < firstNumber + results.size()) {
+            final SubmittedCommand command = sent.removeFirst();
+            final Result result = results.get((int) (command.number - firstNumber));
+            if (!result.isFailure()) {
+                command.response = result.value();
+            } else if (!command.isRefused) {
+                command.failure =
+                        new GatunException(new String(result.value(), UTF_8), CsError.FAILED_OPERATION, result.cause());
+            }
+            finish(command);
+        }
     }
 
-    /** Completes a submission with its failure or, if that is {@code null}, its response. The first outcome counts. */
-    void complete(
-            final SubmittedCommand submission,
-            final byte[] response,
-            final Object queryResult,
-            final GatunException failure) {
-        if (sent.remove(submission.number, submission)) {
-            submission.response = response;
-            submission.queryResult = queryResult;
-            submission.failure = failure;
-            pendingBytes -= submission.footprint();
+    private void finish(final SubmittedCommand submission) {
+        pendingBytes -= submission.footprint();
+        if (!submission.isRefused) {
             completed.add(submission);
         }
     }
 
     /** Returns whether a pending submission was made before the given tick. */
     boolean hasPendingBefore(final long tick) {
-        final Collection<SubmittedCommand> oldest = sent.isEmpty() ? unsent : sent.values();
-        return !oldest.isEmpty() && oldest.iterator().next().tick < tick;
+        return pending.stream().anyMatch(queue -> !queue.isEmpty() && queue.getFirst().tick < tick);
     }
 
     /**
-     * Fails a submission that can never be sent. A no-op takes over its number, or the replicas would wait for it, and
+     * Fails a command that can never be sent. A no-op takes over its number, or the replicas would wait for it, and
      * later submissions are resent to preserve their order.
      */
-    void reject(final long number, final GatunException reason) {
-        final SubmittedCommand submission = sent.get(number);
-        // A resent copy is refused too, perhaps when the no-op has been committed already.
-        if (submission != null && submission.command != null) {
-            submission.failure = reason;
-            completed.add(submission);
-            final SubmittedCommand noOp = new SubmittedCommand(null, null);
-            noOp.number = number;
-            noOp.tick = submission.tick;
-            sent.put(number, noOp);
-            pendingBytes += noOp.footprint() - submission.footprint();
-            resend();
+    void refuse(final long number, final GatunException reason) {
+        for (final SubmittedCommand command : sent) {
+            // A resent copy is refused too, perhaps when the no-op has been committed already.
+            if (command.number == number && !command.isRefused) {
+                command.isRefused = true;
+                command.failure = reason;
+                completed.add(command);
+                setSender(sender);
+                return;
+            }
         }
     }
 
     /** Fails the pending submissions up to and including the given ordinal. */
     void rejectUpTo(final long ordinal, final GatunException reason) {
-        rejectUpTo(ordinal, reason, sent.values().iterator());
-        rejectUpTo(ordinal, reason, unsent.iterator());
-    }
-
-    private void rejectUpTo(final long ordinal, final GatunException reason, final Iterator<SubmittedCommand> pending) {
-        while (pending.hasNext()) {
-            final SubmittedCommand submission = pending.next();
-            if (submission.ordinal > ordinal) {
-                return;
+        for (final Deque<SubmittedCommand> queue : pending) {
+            while (!queue.isEmpty() && queue.getFirst().ordinal <= ordinal) {
+                final SubmittedCommand submission = queue.removeFirst();
+                submission.failure = submission.isRefused ? submission.failure : reason;
+                finish(submission);
             }
-            pending.remove();
-            submission.failure = reason;
-            pendingBytes -= submission.footprint();
-            completed.add(submission);
         }
     }
 
     /** Returns the submissions that have completed or failed since the last call. */
     List<SubmittedCommand> drainCompleted() {
+        if (completed.isEmpty()) {
+            return List.of();
+        }
         final List<SubmittedCommand> drained = completed;
         completed = new ArrayList<>();
         return drained;
     }
 
-    /** Drops a submission if it has not been sent yet. One that has been sent must still be applied in order. */
+    /** Drops a submission, except for a command that has been sent, which must still be applied in order. */
     void abandon(final SubmittedCommand submission) {
         submission.query = null;
-        pendingBytes -= unsent.remove(submission) ? submission.footprint() : 0;
+        pendingBytes -= unsent.remove(submission) || reads.remove(submission) ? submission.footprint() : 0;
     }
 }

@@ -4,18 +4,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.gatun.GatunException;
 
-/** A command submitted by this process, and its outcome. */
+/** A command or a read of this process, and its outcome. */
 final class SubmittedCommand {
     /** The approximate heap usage of a submission without its command, in bytes. */
     private static final int OVERHEAD_BYTES = 512;
 
-    /** The command, or {@code null} for a read; see {@link LogEntry#command}. */
+    /** The command, or {@code null} for a read. */
     final byte[] command;
     /** The number of submissions of this replica up to and including this one. */
     long ordinal;
-    /** Sequence number, assigned when the command is first sent. Replicas apply commands in this order. */
+    /** A command's sequence number, assigned when it is first sent. Replicas apply commands in this order. */
     long number;
-    /** The state machine's result, or {@code null} until the command has been applied. */
+    /** Whether the engine has refused the command. It has then failed, and a no-op takes its number. */
+    boolean isRefused;
+    /** The state machine's result, or {@code null} until the command has been applied. Empty for a read. */
     byte[] response;
     /** The reason why the command failed, or {@code null}. */
     GatunException failure;
@@ -27,7 +29,7 @@ final class SubmittedCommand {
     /** The time of the submission, from {@code System.nanoTime()}. The protocol core never touches it. */
     long startNs;
 
-    /** Runs on the applier thread once the command has been applied, unless it is {@code null}. Must not throw. */
+    /** What a read runs on the applier thread, or {@code null}. Must not throw. */
     volatile Supplier<?> query;
     /** The query's result, set with the response. */
     Object queryResult;
@@ -40,6 +42,11 @@ final class SubmittedCommand {
     /** Returns the approximate heap usage in bytes. */
     long footprint() {
         return OVERHEAD_BYTES + (command == null ? 0L : command.length);
+    }
+
+    /** Returns a command's length in a {@link Batch}. */
+    int encodedLength() {
+        return Integer.BYTES + (isRefused ? 0 : command.length);
     }
 
     /** Completes the future with the result or the failure. */

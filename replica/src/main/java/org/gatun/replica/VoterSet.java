@@ -1,40 +1,42 @@
 package org.gatun.replica;
 
 import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.gatun.PartitionPolicy;
 
 /**
- * The nodes that count towards a replicated state's quorum. The set belongs to the state, so all replicas count the
- * same nodes, regardless of their own configuration. It changes by joint consensus (Ongaro and Ousterhout, "In Search
- * of an Understandable Consensus Algorithm", section 6): an epoch that needs quorums of both sets must be committed
- * before the first with only the new set.
+ * The nodes that count towards a replicated state's majority, and the one directory with which each votes. The set
+ * belongs to the state, so all replicas count the same, regardless of their own configuration.
  *
- * @param quorumSize the number of {@code nodes} that must accept a command before it is committed
- * @param nodes the voters' sorted node ids, or empty if every node votes
- * @param next the voters after the change in progress, of which a majority must accept too, or empty
+ * <p>Nodes change by joint consensus (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm",
+ * section 6): an epoch that needs majorities of both sets must be active before the first with only the new set.
+ *
+ * <p>An epoch that replaces a directory becomes active only when every majority has another voter that has stored its
+ * start. The former directory can therefore never be part of a majority that does not know of the replacement.
+ *
+ * @param nodes the voters' sorted node ids
+ * @param next the voters after the change in progress, or empty
+ * @param replaced the nodes whose directories have been replaced since the last epoch that is known to have been active
  */
-record VoterSet(int quorumSize, List<Integer> nodes, List<Integer> next) {
+record VoterSet(List<Integer> nodes, List<Integer> next, List<Integer> replaced, Map<Integer, Long> directories) {
     /** The voter set of a replica that has no state. */
-    static final VoterSet NONE = new VoterSet(0, List.of(), List.of());
+    static final VoterSet NONE = of(Set.of());
 
-    /** Returns the voter set for a new state, given the nodes that run a replica. */
-    static VoterSet of(final PartitionPolicy policy, final Set<Integer> nodes) {
-        final int count = policy.voterCount() == Integer.MAX_VALUE ? 0 : policy.voterCount();
-        return new VoterSet(
-                policy.quorumSize(), nodes.stream().sorted().limit(count).toList(), List.of());
-    }
-
-    /** Returns a set of these voters, with a majority as the quorum. */
-    static VoterSet majorityOf(final Set<Integer> nodes) {
-        return new VoterSet(nodes.size() / 2 + 1, nodes.stream().sorted().toList(), List.of());
+    /** Returns a set of these voters, without directories. */
+    static VoterSet of(final Collection<Integer> nodes) {
+        return new VoterSet(nodes.stream().sorted().toList(), List.of(), List.of(), Map.of());
     }
 
     static VoterSet get(final ByteBuffer buffer) {
-        return new VoterSet(buffer.getInt(), getNodes(buffer), getNodes(buffer));
+        final VoterSet voters = new VoterSet(getNodes(buffer), getNodes(buffer), getNodes(buffer), new TreeMap<>());
+        voters.all().forEach(node -> voters.directories.put(node, buffer.getLong()));
+        return voters;
     }
 
     private static List<Integer> getNodes(final ByteBuffer buffer) {
@@ -44,14 +46,15 @@ record VoterSet(int quorumSize, List<Integer> nodes, List<Integer> next) {
     }
 
     int length() {
-        return (3 + nodes.size() + next.size()) * Integer.BYTES;
+        return (3 + nodes.size() + next.size() + replaced.size()) * Integer.BYTES + all().size() * Long.BYTES;
     }
 
     void put(final ByteBuffer buffer) {
-        buffer.putInt(quorumSize).putInt(nodes.size());
-        nodes.forEach(buffer::putInt);
-        buffer.putInt(next.size());
-        next.forEach(buffer::putInt);
+        for (final List<Integer> list : List.of(nodes, next, replaced)) {
+            buffer.putInt(list.size());
+            list.forEach(buffer::putInt);
+        }
+        all().forEach(node -> buffer.putLong(directories.get(node)));
     }
 
     /** Returns the old and new voters, sorted. */
@@ -61,11 +64,16 @@ record VoterSet(int quorumSize, List<Integer> nodes, List<Integer> next) {
         return all;
     }
 
+    /** Returns the directory with which a node votes, or 0 if it is no voter. */
+    long directoryOf(final int node) {
+        return directories.getOrDefault(node, 0L);
+    }
+
     boolean isJoint() {
         return !next.isEmpty();
     }
 
-    /** Returns whether a change to the target may begin, because its new voters and a quorum of it hold the state. */
+    /** Returns whether a change to these nodes may begin, because the added ones and a majority hold the state. */
     boolean canChangeTo(final VoterSet target, final Set<Integer> holders) {
         return !isJoint()
                 && !nodes.equals(target.nodes)
@@ -74,43 +82,52 @@ record VoterSet(int quorumSize, List<Integer> nodes, List<Integer> next) {
     }
 
     VoterSet jointWith(final VoterSet target) {
-        return new VoterSet(quorumSize, nodes, target.nodes);
+        return new VoterSet(nodes, target.nodes, replaced, directories);
     }
 
     /** Returns the set with which a joint one ends. */
     VoterSet target() {
-        return majorityOf(Set.copyOf(next));
+        return new VoterSet(next, List.of(), replaced, directories);
     }
 
-    /** Returns whether the given nodes include a quorum of voters. */
+    /** Returns this set as it is once its epoch is known to have been active. */
+    VoterSet activated() {
+        return new VoterSet(nodes, next, List.of(), directories);
+    }
+
+    /** Returns the set in which the given directories vote for their nodes. */
+    VoterSet with(final Map<Integer, Long> present) {
+        final Map<Integer, Long> recorded = new TreeMap<>();
+        all().forEach(node -> recorded.put(node, present.getOrDefault(node, directoryOf(node))));
+        final List<Integer> changed = all().stream()
+                .filter(node -> replaced.contains(node)
+                        || directories.containsKey(node) && directoryOf(node) != recorded.get(node))
+                .toList();
+        return new VoterSet(nodes, next, changed, recorded);
+    }
+
+    /** Returns whether the given nodes include a majority, of the old and of the new voters. */
     boolean isQuorum(final Set<Integer> candidates) {
-        return isFormerQuorum(candidates) && (!isJoint() || target().isQuorum(candidates));
+        return 2 * count(nodes, candidates) > nodes.size() && (!isJoint() || 2 * count(next, candidates) > next.size());
     }
 
-    /** Returns whether the given nodes could have committed an entry, either before the change in progress or in it. */
-    boolean isFormerQuorum(final Set<Integer> candidates) {
-        return count(candidates) >= quorumSize;
-    }
-
-    /** Returns whether each quorum, of the old and of the new voters, includes one of the given nodes. */
+    /** Returns whether each majority, of the old and of the new voters, includes one of the given nodes. */
     boolean intersectsEveryQuorum(final Set<Integer> candidates) {
-        return nodes.size() - count(candidates) < quorumSize
-                && (!isJoint() || target().intersectsEveryQuorum(candidates));
+        return 2 * count(nodes, candidates) >= nodes.size() && 2 * count(next, candidates) >= next.size();
     }
 
-    private long count(final Set<Integer> candidates) {
-        return nodes.isEmpty()
-                ? candidates.size()
-                : nodes.stream().filter(candidates::contains).count();
+    /** Returns whether the epoch is active once these nodes have stored its start. */
+    boolean isActivatedBy(final Set<Integer> candidates) {
+        final Set<Integer> unchanged = new HashSet<>(candidates);
+        replaced.forEach(unchanged::remove);
+        return isQuorum(candidates) && intersectsEveryQuorum(unchanged);
     }
 
-    /** Returns whether the given nodes include every voter. */
-    boolean isCoveredBy(final Set<Integer> candidates) {
-        return !nodes.isEmpty() && candidates.containsAll(all());
-    }
-
-    /** Returns whether the quorum is a majority, so that no two partitions can both have one. */
-    boolean requiresMajority() {
-        return !nodes.isEmpty() && quorumSize > nodes.size() / 2;
+    private static int count(final List<Integer> voters, final Set<Integer> candidates) {
+        int count = 0;
+        for (final Integer voter : voters) {
+            count += candidates.contains(voter) ? 1 : 0;
+        }
+        return count;
     }
 }

@@ -1,7 +1,6 @@
 package org.gatun.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -9,8 +8,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.gatun.replica.DeduplicationTable.Result;
+import org.gatun.replica.DeduplicationTable.Results;
 import org.junit.jupiter.api.Test;
 
 final class DeduplicationTableTest {
@@ -20,9 +19,9 @@ final class DeduplicationTableTest {
 
     /** Applies a command whose result is its number. */
     private void apply(final long number, final long firstPending) {
-        final LogEntry entry = new LogEntry(REPLICA, number, firstPending, null);
-        assertTrue(table.isNext(entry));
-        table.put(entry, new Result(new byte[] {(byte) number}, false));
+        final Results results = table.begin(new Batch(REPLICA, number, firstPending, 1, new byte[0]));
+        assertEquals(number, results.next());
+        results.add(new Result(new byte[] {(byte) number}, false, null));
     }
 
     private void assertRetained(final Long... numbers) throws IOException {
@@ -33,13 +32,10 @@ final class DeduplicationTableTest {
         for (final DeduplicationTable one : List.of(table, restored)) {
             assertEquals(
                     List.of(numbers),
-                    LongStream.range(0, 20)
-                            .filter(number -> one.get(REPLICA, number) != null)
-                            .boxed()
+                    one.of(REPLICA).from(0).stream()
+                            .map(result -> (long) result.value()[0])
                             .toList());
-            for (final long number : numbers) {
-                assertEquals(number, one.get(REPLICA, number).value()[0]);
-            }
+            assertEquals(numbers[numbers.length - 1] + 1, one.of(REPLICA).next());
         }
     }
 
@@ -57,7 +53,7 @@ final class DeduplicationTableTest {
     }
 
     @Test
-    void shouldRetainNothingFromBeforeCommandsThatCompletedInAnotherPartition() throws IOException {
+    void shouldRetainNothingFromBeforeCommandsThatFailedWithALostState() throws IOException {
         apply(1, 1);
         apply(2, 1);
         apply(9, 9);

@@ -11,8 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -51,13 +55,11 @@ class DurableReplicaTest {
 
     private Replica replicate(
             final int node, final String name, final Path directory, final RecordingStateMachine machine) {
-        return sessions.get(node - 1)
-                .replicate(
-                        name,
-                        machine,
-                        ReplicaOptions.defaults()
-                                .withPolicy(PartitionPolicy.majority(3))
-                                .withDirectory(directory));
+        return sessions.get(node - 1).replicate(name, machine, options(directory));
+    }
+
+    private static ReplicaOptions options(final Path directory) {
+        return ReplicaOptions.defaults().withPolicy(PartitionPolicy.majority(3)).withDirectory(directory);
     }
 
     private Replica replicate(final int node) {
@@ -126,6 +128,14 @@ class DurableReplicaTest {
         Files.move(directory(3), root.resolve("damaged"));
         replicate(1);
         replicate(2);
+        assertRefused("withReplacedDirectory", () -> replicate(3));
+        try (Replica replaced = sessions.get(2)
+                .replicate(
+                        "log",
+                        new RecordingStateMachine(),
+                        options(directory(3)).withReplacedDirectory())) {
+            replaced.awaitReady();
+        }
         assertLog(3, 20);
     }
 
@@ -155,5 +165,66 @@ class DurableReplicaTest {
     void shouldRefuseADirectoryThatCannotBeCreated() throws IOException {
         Files.createFile(directory(1));
         assertRefused("cannot use its directory " + directory(1), () -> replicate(1));
+        assertRefused(
+                "Mount the volume",
+                () -> replicate(2, "log", directory(2).resolve("log"), new RecordingStateMachine()));
+    }
+
+    /** The procedure of {@code docs/LIBRARY.md}. */
+    @Test
+    void shouldRestoreABackupIntoEmptyDirectories() throws IOException {
+        final Duration timeout = Duration.ofSeconds(20);
+        final Path backup = root.resolve("log.gz");
+        commitAndStop(5, Long.BYTES);
+        final List<Replica> old = List.of(replicate(1), replicate(2), replicate(3));
+        old.get(1).backup(backup, timeout);
+        final long lastIndex = ByteBuffer.wrap(old.get(1).submit(RecordingStateMachine.bytes(99)))
+                .getLong(Long.BYTES);
+        assertEquals(
+                CsError.EXIST,
+                assertThrows(GatunException.class, () -> old.getFirst().recoverFromBackup(backup, timeout))
+                        .error());
+
+        old.forEach(Replica::close);
+        for (int node = 1; node <= 3; node++) {
+            Files.move(directory(node), root.resolve("old" + node));
+        }
+        final List<Replica> restored = List.of(replicate(1), replicate(2), replicate(3));
+        final byte[] whole = Files.readAllBytes(backup);
+        final Path truncated = Files.write(root.resolve("truncated.gz"), Arrays.copyOf(whole, whole.length - 1));
+        assertThrows(GatunException.class, () -> restored.getFirst().recoverFromBackup(truncated, timeout));
+        restored.getFirst().recoverFromBackup(backup, timeout);
+        assertTrue(ByteBuffer.wrap(restored.get(2).submit(RecordingStateMachine.bytes(6)))
+                        .getLong(Long.BYTES)
+                > lastIndex);
+
+        restored.forEach(Replica::close);
+        replicate(1);
+        assertLog(3, 6);
+    }
+
+    @Test
+    void shouldSkipTheIndexThatAnErrorNames() {
+        commitAndStop(2, Long.BYTES);
+        final RecordingStateMachine failing = new RecordingStateMachine();
+        failing.fatal = 2;
+        final GatunException failure =
+                assertThrows(GatunException.class, () -> replicate(1, "log", directory(1), failing));
+        final Matcher index =
+                Pattern.compile("StackOverflowError.* at log index (\\d+)").matcher(failure.getMessage());
+        assertTrue(index.find(), failure::getMessage);
+
+        final RecordingStateMachine machine = new RecordingStateMachine();
+        machine.fatal = 2;
+        final Set<Long> skipped = Set.of(Long.valueOf(index.group(1)));
+        sessions.get(1)
+                .replicate(
+                        "log",
+                        new RecordingStateMachine(),
+                        options(directory(2)).withSkippedIndexes(skipped));
+        final Replica one = sessions.getFirst()
+                .replicate("log", machine, options(directory(1)).withSkippedIndexes(skipped));
+        one.submit(RecordingStateMachine.bytes(3));
+        assertEquals(List.of(1L, 3L), one.read(machine::log));
     }
 }

@@ -18,10 +18,13 @@ final class RecordingStateMachine implements StateMachine {
     /** The command for which {@link #apply} throws. */
     long throwing = THROWING;
 
-    /** A command for which only this machine throws, or 0. */
-    long diverging;
+    /** A command for which {@link #apply} throws an {@link Error}, or 0. */
+    long fatal;
+    /** The number of bytes by which a snapshot is longer than the state. */
+    int padding;
+    /** The number of snapshots of a state that is not empty. */
+    int snapshots;
 
-    private boolean hasDiverged;
     private boolean isUsed;
     private boolean snapshotFails;
 
@@ -32,16 +35,6 @@ final class RecordingStateMachine implements StateMachine {
     /** Returns whether this machine has applied a command or restored a snapshot. */
     boolean isUsed() {
         return isUsed;
-    }
-
-    /** Returns whether the state lacks the {@link #diverging} command. */
-    boolean hasDiverged() {
-        return hasDiverged;
-    }
-
-    /** Marks this machine as unused until it next applies a command or restores a snapshot. */
-    void markUnused() {
-        isUsed = false;
     }
 
     static byte[] bytes(final long number) {
@@ -59,9 +52,8 @@ final class RecordingStateMachine implements StateMachine {
         if (command.getLong(0) == throwing) {
             throw new IllegalArgumentException("test");
         }
-        if (diverging != 0 && command.getLong(0) == diverging) {
-            hasDiverged = true;
-            throw new IllegalArgumentException("only here");
+        if (fatal != 0 && command.getLong(0) == fatal) {
+            throw new StackOverflowError("test");
         }
         log.add(command.getLong());
         return ByteBuffer.allocate(2 * Long.BYTES)
@@ -75,19 +67,21 @@ final class RecordingStateMachine implements StateMachine {
         if (snapshotFails) {
             throw new OutOfMemoryError("test");
         }
+        snapshots += log.isEmpty() ? 0 : 1;
         for (final long command : log) {
             out.write(bytes(command));
         }
+        out.write(new byte[padding]);
     }
 
     @Override
     public void restore(final InputStream in) throws IOException {
         isUsed = true;
-        hasDiverged = false;
         log.clear();
         final ByteBuffer snapshot = ByteBuffer.wrap(in.readAllBytes());
         while (snapshot.hasRemaining()) {
             log.add(snapshot.getLong());
         }
+        log.removeIf(command -> command == 0);
     }
 }

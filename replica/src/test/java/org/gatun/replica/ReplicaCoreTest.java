@@ -33,8 +33,6 @@ class ReplicaCoreTest {
     private static final int SETTLING_STEPS = 200_000;
     /** Number of ticks after which every protocol timeout has expired. */
     private static final int SETTLING_TICKS = 8 * ReplicaCore.TICKS_PER_STALL_BOUND;
-    /** Key that identifies a second replica on node 1. */
-    private static final int SECOND = 100;
 
     /** A client operation: a unique command, or a read. */
     private static final class Call {
@@ -64,7 +62,10 @@ class ReplicaCoreTest {
             final byte[] result = submitted.response;
             if (result != null) {
                 end = now;
-                seen = process.machine.log();
+                seen = command == 0
+                        ? ((List<?>) submitted.queryResult)
+                                .stream().map(Long.class::cast).toList()
+                        : process.machine.log();
                 length = command == 0
                         ? seen.size()
                         : (int) ByteBuffer.wrap(result).getLong() + 1;
@@ -102,30 +103,19 @@ class ReplicaCoreTest {
         return partitionOfNode;
     }
 
-    /**
-     * Runs one random simulation.
-     *
-     * @param allowsAllPartitions whether every partition makes progress, and loses its commands if another wins the
-     *     merge
-     */
-    private void run(final long seed, final boolean allowsAllPartitions) {
+    private void run(final long seed) {
         calls.clear();
         pending.clear();
         final SplittableRandom random = new SplittableRandom(seed);
         final int nodes = 3 + 2 * random.nextInt(2);
         // This node joins after the state exists. It counts itself as a voter, but no other node does.
         final int late = nodes + 1;
-        final PartitionPolicy rule = allowsAllPartitions ? PartitionPolicy.allowAll() : PartitionPolicy.majority(nodes);
+        final PartitionPolicy rule = PartitionPolicy.majority(nodes);
         final SimulatedGroup group = new SimulatedGroup(random, rule);
         for (int node = 1; node <= nodes; node++) {
             group.start(node);
         }
-        final int faultKind = random.nextInt(4);
-        group.setLossRate(faultKind == 0 ? 50 : 0);
-        final boolean hasSecond = faultKind == 1;
-        if (hasSecond) {
-            group.startSecond(1, SECOND);
-        }
+        group.setDatagramFaults(random.nextBoolean() ? 0 : 2 << random.nextInt(4));
         if (random.nextInt(3) == 0) {
             group.addNonReplicaMember(1 + random.nextInt(late));
         }
@@ -165,27 +155,21 @@ class ReplicaCoreTest {
                         .distinct()
                         .count();
                 // A quorum must keep its state at all times.
-                if (others >= rule.quorumSize() && node == 1 && hasSecond && random.nextBoolean()) {
-                    group.kill(SECOND);
-                    group.startSecond(1, SECOND);
-                    group.partition(partitions(random, late, 1 + random.nextInt(2)));
-                } else if (others >= rule.quorumSize()) {
+                if (others > nodes / 2) {
                     group.kill(node);
                     if (random.nextBoolean()) {
-                        group.start(node, node == late && !allowsAllPartitions ? PartitionPolicy.majority(late) : rule);
+                        group.start(node, node == late ? PartitionPolicy.majority(late) : rule);
                     }
                     group.partition(partitions(random, late, 1 + random.nextInt(2)));
                 }
             }
-            if (!hasSecond && random.nextInt(4 * faultInterval) == 0) {
+            if (random.nextInt(4 * faultInterval) == 0) {
                 group.hang(group.running().get(random.nextInt(group.running().size())));
             }
-            // Do not hang a replica that shares a node, because the other one would vote for it.
-            if (!step(group) || !hasSecond && random.nextInt(50) == 0) {
+            if (!step(group) || random.nextInt(50) == 0) {
                 group.tick();
             }
         }
-        group.setLossRate(0);
         for (int node = 1; node <= nodes; node++) {
             if (!group.isRunning(node)) {
                 group.start(node);
@@ -194,10 +178,7 @@ class ReplicaCoreTest {
         group.partition(partitions(random, late, 1));
         group.running().forEach(process -> call(process, false));
         settle(group);
-        verifyConvergence(seed, group);
-        if (!allowsAllPartitions) {
-            verifyLinearizable(seed, group);
-        }
+        verify(seed, group);
     }
 
     private void verify(final long seed, final SimulatedGroup group) {
@@ -207,6 +188,7 @@ class ReplicaCoreTest {
 
     private void verifyConvergence(final long seed, final SimulatedGroup group) {
         final List<Long> log = group.running().getFirst().machine.log();
+        group.running().forEach(process -> assertNull(process.failure, "seed=" + seed));
         group.running().forEach(process -> assertEquals(log, process.machine.log(), "seed=" + seed));
         assertEquals(log.size(), new HashSet<>(log).size(), "a command was applied twice: seed=" + seed);
         final List<SimulatedGroup.Process> running = group.running();
@@ -234,23 +216,14 @@ class ReplicaCoreTest {
         }
     }
 
-    private void runAll(final boolean allowsAllPartitions) {
+    @Test
+    void shouldStayLinearizableUnderPartitionsAndCrashes() {
         long commands = 0;
         for (int seed = 1; seed <= SEEDS; seed++) {
-            run(seed, allowsAllPartitions);
+            run(seed);
             commands += calls.stream().filter(call -> !call.isPending()).count();
         }
         assertTrue(commands > 100L * SEEDS, "too few calls completed: " + commands);
-    }
-
-    @Test
-    void shouldStayLinearizableUnderPartitionsAndCrashes() {
-        runAll(false);
-    }
-
-    @Test
-    void shouldCompleteAllCallsWhenAllPartitionsMayProceed() {
-        runAll(true);
     }
 
     private void settle(final SimulatedGroup group) {
@@ -279,13 +252,13 @@ class ReplicaCoreTest {
             }
             group.partition(Map.of(1, 0, 2, 0, 3, 0));
             settle(group);
-            // The first replica is the leader, and accepts commands that the others never receive.
+            // The first replica accepts commands that the others never receive.
             final List<SimulatedGroup.Process> all = group.running();
             for (int i = 0; i < 5; i++) {
                 call(all.get(0), false);
             }
             group.runAlone(all.get(0));
-            group.partition(Map.of(1, 0, 2, 1, 3, 1));
+            group.partitionAtOnce(Map.of(1, 0, 2, 1, 3, 1));
             settle(group);
             call(all.get(1), false);
             settle(group);
@@ -298,13 +271,9 @@ class ReplicaCoreTest {
     }
 
     private SimulatedGroup threeNodes() {
-        return threeNodes(PartitionPolicy.majority(3));
-    }
-
-    private SimulatedGroup threeNodes(final PartitionPolicy rule) {
         calls.clear();
         pending.clear();
-        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), rule);
+        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(3));
         for (int node = 1; node <= 3; node++) {
             group.start(node);
         }
@@ -334,19 +303,17 @@ class ReplicaCoreTest {
 
     @Test
     void shouldMakeProgressWhenOneReplicaHangs() {
-        for (final PartitionPolicy rule : List.of(PartitionPolicy.majority(3), PartitionPolicy.allowAll())) {
-            for (int hung = 0; hung < 3; hung++) {
-                final SimulatedGroup group = threeNodes(rule);
-                assertFalse(callOn(group, 1).isPending());
-                final SimulatedGroup.Process silent = group.running().get(hung);
-                group.hang(silent);
-                assertFalse(callOn(group, 1 + (hung + 1) % 3).isPending(), "hung=" + hung + ", " + rule);
-                assertFalse(callOn(group, 1 + (hung + 2) % 3).isPending());
-                group.resume();
-                settle(group);
-                assertFalse(callOn(group, 1 + hung).isPending());
-                verify(1, group);
-            }
+        for (int hung = 0; hung < 3; hung++) {
+            final SimulatedGroup group = threeNodes();
+            assertFalse(callOn(group, 1).isPending());
+            final SimulatedGroup.Process silent = group.running().get(hung);
+            group.hang(silent);
+            assertFalse(callOn(group, 1 + (hung + 1) % 3).isPending(), "hung=" + hung);
+            assertFalse(callOn(group, 1 + (hung + 2) % 3).isPending());
+            group.resume();
+            settle(group);
+            assertFalse(callOn(group, 1 + hung).isPending());
+            verify(1, group);
         }
     }
 
@@ -387,7 +354,7 @@ class ReplicaCoreTest {
         settle(group);
         assertTrue(assertInstanceOf(StateLostException.class, after.submitted.failure)
                 .hasSurvivor());
-        group.process(3).core.recover(null);
+        group.process(3).recover(null);
         settle(group);
         final Call recovered = callOn(group, 2);
         assertEquals(List.of(before.command, recovered.command), recovered.seen);
@@ -405,14 +372,14 @@ class ReplicaCoreTest {
             }
             group.partition(Map.of(1, 0, 2, 0, 3, 0));
             settle(group);
-            group.process(1).core.recover(SimulatedGroup.emptySnapshot());
+            group.process(1).recover(SimulatedGroup.emptySnapshot());
             for (int i = 0; i < stepsBeforeLag; i++) {
                 step(group);
             }
             final SimulatedGroup.Process lagging = group.process(2);
             group.hang(lagging);
             if (!callOn(group, 1).isPending()) {
-                staleReplicas += lagging.core.status().phase() == Phase.STATE_LOST ? 1 : 0;
+                staleReplicas += lagging.core.report().status().phase() == Phase.STATE_LOST ? 1 : 0;
                 final Call afterRecovery = callOn(group, 2);
                 group.resume();
                 settle(group);
@@ -424,18 +391,6 @@ class ReplicaCoreTest {
     }
 
     @Test
-    void shouldFailOnlyReplicaWithDifferentPolicy() {
-        final SimulatedGroup group = threeNodes();
-        group.kill(1);
-        group.start(1, PartitionPolicy.allowAll());
-        group.partition(Map.of(1, 0, 2, 0, 3, 0));
-        assertThrows(IllegalStateException.class, () -> settle(group));
-        group.kill(1);
-        group.partition(Map.of(2, 0, 3, 0));
-        assertFalse(callOn(group, 1).isPending());
-    }
-
-    @Test
     void shouldFailOnMessageFormatMismatch() {
         final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(2));
         group.start(1);
@@ -443,13 +398,13 @@ class ReplicaCoreTest {
         final ReplicaCore core = group.process(1).core;
         final Member other = new Member(2, 1);
         final Epoch epoch = new Epoch(1, 1);
-        core.message(
+        core.onMessage(
                 other,
                 ReplicaMessages.allocate(ReplicaMessages.PREPARE, epoch, 0).flip());
         final ByteBuffer position = ReplicaMessages.allocate(ReplicaMessages.PROMISE, epoch, 1)
                 .put((byte) 1)
                 .flip();
-        assertThrows(IllegalStateException.class, () -> core.message(other, position));
+        assertThrows(ReplicaFailure.class, () -> core.onMessage(other, position));
     }
 
     @Test
@@ -461,7 +416,7 @@ class ReplicaCoreTest {
                 "x".repeat(100).getBytes(UTF_8),
                 RecordingStateMachine.bytes(0x0101010101010101L),
                 new byte[100])) {
-            group.running().forEach(process -> process.core.message(new Member(9, 9), ByteBuffer.wrap(foreign)));
+            group.running().forEach(process -> process.core.onMessage(new Member(9, 9), ByteBuffer.wrap(foreign)));
         }
         assertFalse(callOn(group, 1).isPending());
         verify(1, group);
@@ -469,70 +424,16 @@ class ReplicaCoreTest {
 
     @Test
     void shouldMakeProgressWithNonReplicaMembers() {
-        for (final PartitionPolicy rule : List.of(PartitionPolicy.majority(2), PartitionPolicy.allowAll())) {
-            final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), rule);
-            for (int node = 1; node <= 2; node++) {
-                group.start(node);
-                group.addNonReplicaMember(node);
-            }
-            group.partition(Map.of(1, 0, 2, 0));
-            assertFalse(callOn(group, 1).isPending());
-            group.kill(2);
-            group.start(2);
-            group.partition(Map.of(1, 0, 2, 0));
-            assertFalse(callOn(group, 2).isPending());
-        }
-    }
-
-    @Test
-    void shouldNotVoteWhenAnotherReplicaOnSameNodeWasAhead() {
-        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(3));
-        for (int node = 1; node <= 3; node++) {
+        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(2));
+        for (int node = 1; node <= 2; node++) {
             group.start(node);
+            group.addNonReplicaMember(node);
         }
-        group.startSecond(1, SECOND);
-        group.partition(Map.of(1, 0, 2, 0, 3, 0));
+        group.partition(Map.of(1, 0, 2, 0));
         assertFalse(callOn(group, 1).isPending());
-        final List<SimulatedGroup.Process> all = group.running();
-        group.partition(Map.of(1, 0, 2, 0, 3, 1));
-        call(all.getFirst(), false);
-        for (int i = 0; i < 10; i++) {
-            // The second replica on node 1 stays silent.
-            group.runAlone(all.getFirst());
-            group.runAlone(all.get(2));
-        }
-        final Call committed = pending.removeFirst();
-        committed.checkCompleted(now);
-        assertFalse(committed.isPending());
-        group.kill(1);
-        group.partition(Map.of(1, 0, 2, 1, 3, 0));
-        assertTrue(callOn(group, 1).isPending());
-        group.partition(Map.of(1, 0, 2, 0, 3, 0));
-        settle(group);
-        verify(1, group);
-    }
-
-    @Test
-    void shouldLetAllPartitionsProceedWhenPolicyAllows() {
-        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.allowAll());
-        for (int node = 1; node <= 3; node++) {
-            group.start(node);
-        }
-        group.partition(Map.of(1, 0, 2, 1, 3, 1));
-        final List<SimulatedGroup.Process> all = group.running();
-        for (int i = 0; i < 5; i++) {
-            call(all.get(0), false);
-        }
-        call(all.get(1), false);
-        settle(group);
-        assertEquals(
-                List.of(5, 1, 1),
-                all.stream().map(process -> process.machine.log().size()).toList());
-        group.partition(Map.of(1, 0, 2, 0, 3, 0));
-        settle(group);
-        assertEquals(
-                List.of(List.of(6L), List.of(6L), List.of(6L)),
-                all.stream().map(process -> process.machine.log()).toList());
-        calls.forEach(call -> assertNotNull(call.seen));
+        group.kill(2);
+        group.start(2);
+        group.partition(Map.of(1, 0, 2, 0));
+        assertFalse(callOn(group, 2).isPending());
     }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -37,9 +36,13 @@ class ReplicaPartitionTest {
 
     /** Separates the given nodes from the rest. */
     private void separate(final Integer... nodes) {
-        group.partition(IntStream.rangeClosed(1, MAX_NODES)
+        group.partition(partitions(nodes));
+    }
+
+    private static Map<Integer, Integer> partitions(final Integer... nodes) {
+        return IntStream.rangeClosed(1, MAX_NODES)
                 .boxed()
-                .collect(Collectors.toMap(node -> node, node -> List.of(nodes).contains(node) ? 1 : 0)));
+                .collect(Collectors.toMap(node -> node, node -> List.of(nodes).contains(node) ? 1 : 0));
     }
 
     private void settle() {
@@ -76,7 +79,7 @@ class ReplicaPartitionTest {
     void shouldNeverCommitOnBothSidesOfAPartitionDuringAChangeOfVoters() {
         for (int seed = 0; seed < 600; seed++) {
             start(MAX_NODES, seed);
-            core(3).requestVoters(VoterSet.majorityOf(Set.of(3, 4, 5)));
+            core(3).requestVoters(VoterSet.of(Set.of(3, 4, 5)));
             for (int steps = seed / 4; steps > 0; steps--) {
                 group.step();
             }
@@ -87,21 +90,32 @@ class ReplicaPartitionTest {
         }
     }
 
+    @Test
+    void shouldNeedAMajorityOfTheNewVotersDuringAChange() {
+        start(MAX_NODES, 1);
+        core(3).requestVoters(VoterSet.of(Set.of(3, 4, 5)));
+        decideForOnly(3);
+        group.hang(group.process(4));
+        group.hang(group.process(5));
+        assertNull(submit(1, 8).response);
+        assertFalse(core(1).context.voters().isQuorum(Set.of(1, 2, 3)));
+    }
+
     /** Nodes 4 and 5 are a majority of the new voters, and nodes 2 and 3 of the old ones. */
     @Test
     void shouldStayInTheJointConfigurationUntilItIsCommitted() {
         start(MAX_NODES, 1);
-        core(4).requestVoters(VoterSet.majorityOf(Set.of(3, 4, 5)));
+        core(4).requestVoters(VoterSet.of(Set.of(3, 4, 5)));
         decideForOnly(4, 5);
-        withoutPendingMessages(() -> group.partition(Map.of(1, 1, 2, 2, 3, 3, 4, 0, 5, 0)));
+        group.partitionAtOnce(Map.of(1, 1, 2, 2, 3, 3, 4, 0, 5, 0));
         settle();
-        assertEquals(Set.of(1, 2, 3), core(3).status().voters());
-        assertEquals(Set.of(1, 2, 3, 4, 5), core(4).status().voters());
+        assertEquals(Set.of(1, 2, 3), core(3).report().status().voters());
+        assertEquals(Set.of(1, 2, 3, 4, 5), core(4).report().status().voters());
 
         separate();
         decideForOnly(1, 4, 5);
-        assertEquals(4, core(4).status().leader().orElseThrow().nodeId());
-        withoutPendingMessages(() -> separate(2, 3));
+        assertEquals(4, core(4).report().status().leader().orElseThrow().nodeId());
+        group.partitionAtOnce(partitions(2, 3));
         assertNotNull(submit(2, 8).response);
         assertNull(submit(4, 9).response, "both partitions commit");
         separate();
@@ -113,22 +127,15 @@ class ReplicaPartitionTest {
     private void decideForOnly(final int coordinator, final int... nodes) {
         final SimulatedGroup.Process deciding = group.process(coordinator);
         group.runAlone(deciding);
-        while (deciding.core.status().leader().isEmpty()) {
+        while (deciding.core.report().status().leader().isEmpty()) {
             group.running().stream().filter(other -> other != deciding).forEach(group::runAlone);
             group.runAlone(deciding);
         }
         IntStream.of(nodes).mapToObj(group::process).forEach(group::runAlone);
     }
 
-    /** Changes the views without delivering the remaining messages of the old one. */
-    private void withoutPendingMessages(final Runnable viewChange) {
-        group.setLossRate(1);
-        viewChange.run();
-        group.setLossRate(0);
-    }
-
     @Test
-    void shouldReportTwoStatesWithAQuorumAndKeepTheOlder() {
+    void shouldKeepBothOfTwoStatesInMemoryThatHaveAQuorum() {
         start(3, 1);
         group.start(4);
         group.start(5);
@@ -138,25 +145,15 @@ class ReplicaPartitionTest {
         assertNotNull(submit(4, 9).response);
         separate();
         settle();
-        assertEquals(Phase.STATE_LOST, core(1).status().phase());
-        core(4).recover(null);
-        settle();
-        assertEquals(List.of(7L, 8L), group.process(4).machine.log());
-    }
-
-    @Test
-    void shouldStopOnlyAJoinerThatBringsAStateWithAnotherPolicy() {
-        start(3, 1);
-        group.kill(1);
-        group.start(1, PartitionPolicy.allowAll());
-        separate(1);
-        settle();
+        assertTrue(core(1).report().status().description().contains("different states"));
+        assertNull(submit(1, 10).response);
+        assertEquals(List.of(9L), group.process(4).machine.log());
+        restart(3);
+        restart(4);
+        restart(5);
         separate();
-        assertThrows(IllegalStateException.class, this::settle);
-        group.kill(1);
-        separate();
-        assertNotNull(submit(2, 8).response);
-        assertEquals(List.of(7L, 8L), group.process(3).machine.log());
+        settle();
+        assertEquals(List.of(7L, 8L, 10L), group.process(4).machine.log());
     }
 
     @Test
@@ -166,13 +163,13 @@ class ReplicaPartitionTest {
         group.runAlone(group.process(4));
         group.hang(group.process(4));
         stepAll();
-        withoutPendingMessages(() -> separate(4));
+        group.partitionAtOnce(partitions(4));
         restart(2);
         restart(3);
         separate(4);
         settle();
         assertNull(submitted.response);
-        core(1).recover(SimulatedGroup.emptySnapshot());
+        group.process(1).recover(SimulatedGroup.emptySnapshot());
         settle();
         separate();
         settle();
@@ -189,7 +186,7 @@ class ReplicaPartitionTest {
             separate(3);
             settle();
             final SubmittedCommand submitted = group.process(2).submit(RecordingStateMachine.bytes(8));
-            for (int steps = seed % 10; steps > 0; steps--) {
+            for (int steps = seed % 20; steps > 0; steps--) {
                 group.step();
             }
             group.runAlone(group.process(2));
@@ -209,18 +206,18 @@ class ReplicaPartitionTest {
     void shouldKeepARecoveredStateWhenRetiredReplicasOfTheLostOneReturn() {
         start(MAX_NODES, 1);
         separate(1);
-        core(3).requestVoters(VoterSet.majorityOf(Set.of(3, 4, 5)));
+        core(3).requestVoters(VoterSet.of(Set.of(3, 4, 5)));
         settle();
         restart(4);
         restart(5);
         separate(1, 2);
         settle();
-        assertEquals(Phase.STATE_LOST, core(3).status().phase());
-        core(3).recover(null);
+        assertEquals(Phase.STATE_LOST, core(3).report().status().phase());
+        group.process(3).recover(null);
         assertNotNull(submit(3, 8).response);
         separate();
         settle();
-        assertEquals(Phase.READY, core(3).status().phase());
+        assertEquals(Phase.READY, core(3).report().status().phase());
         assertEquals(List.of(7L, 8L), group.process(1).machine.log());
     }
 
@@ -233,7 +230,7 @@ class ReplicaPartitionTest {
         restart(3);
         separate(1, 2);
         assertNull(submit(4, 8).response);
-        assertEquals(Phase.NO_QUORUM, core(3).status().phase());
+        assertEquals(Phase.NO_QUORUM, core(3).report().status().phase());
         separate();
         settle();
         assertEquals(List.of(7L, 8L), group.process(4).machine.log());
@@ -257,7 +254,7 @@ class ReplicaPartitionTest {
         restart(2);
         separate();
         settle();
-        core(3).recover(null);
+        group.process(3).recover(null);
         assertTrue(indexOf(submit(3, 11)) > lastIndex);
         assertEquals(List.of(7L, 11L), group.process(3).machine.log());
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +43,7 @@ import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateLostException;
 import org.gatun.StateMachine;
 import org.gatun.View;
+import org.gatun.client.CmapValue;
 import org.gatun.ipc.api.CsError;
 import org.gatun.session.MemoryCluster;
 import org.junit.jupiter.api.AfterEach;
@@ -55,6 +58,8 @@ class ReplicaTest {
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final int INITIAL_LENGTH = 1_500_000;
+    /** The length of a command that changes nothing. */
+    private static final int PADDING_LENGTH = 500_000;
 
     private final MemoryCluster cluster = new MemoryCluster();
     private final List<MemoryCluster.Engine> engines =
@@ -76,7 +81,7 @@ class ReplicaTest {
 
         @Override
         public byte[] apply(final long index, final ByteBuffer command) {
-            text.append(UTF_8.decode(command));
+            text.append(command.remaining() == PADDING_LENGTH ? "" : UTF_8.decode(command));
             return tail().getBytes(UTF_8);
         }
 
@@ -126,6 +131,11 @@ class ReplicaTest {
     private List<Replica> threeReplicas(final Supplier<StateMachine> machines) {
         return new ArrayList<>(
                 List.of(replicate(1, machines.get()), replicate(2, machines.get()), initialize(3, machines.get())));
+    }
+
+    /** Commits more than a replica keeps of its log, so that a joiner needs a snapshot. */
+    private static void outgrowLog(final Replica replica) {
+        IntStream.range(0, 34).forEach(i -> replica.submit(new byte[PADDING_LENGTH]));
     }
 
     private void restart(final List<Replica> replicas, final int node) {
@@ -245,15 +255,21 @@ class ReplicaTest {
     }
 
     @Test
-    void shouldStopOnlyTheReplicaWhoseStateMachineThrew() {
+    void shouldReportAnExceptionThatOnlyOneReplicaHad() throws InterruptedException {
         final Replica broken = replicate(1, new ThrowingMachine());
         final Replica two = replicate(2, new TextMachine());
         initialize(3, new TextMachine());
         assertEquals("a", broken.submit("a"));
-        final GatunException failure = assertThrows(GatunException.class, () -> broken.submit("!"));
-        assertTrue(failure.getMessage().contains("not deterministic"), failure::getMessage);
-        assertEquals(Phase.FAILED, broken.status().phase());
-        assertEquals("a!b", two.submit("b"));
+        assertThrows(GatunException.class, () -> broken.submit("!"));
+        assertEquals("ab", broken.submit("b"));
+        awaitValue(Set.of(1), () -> two.status().divergedNodes());
+        awaitValue(
+                Optional.of("READY voters=1,2,3 diverged=2,3 group=replica.text"),
+                () -> sessions.getFirst().keys().get("replica.text").map(CmapValue::asString));
+        broken.close();
+        assertEquals(
+                "CLOSED voters=1,2,3 diverged=2,3 group=replica.text",
+                sessions.getFirst().keys().get("replica.text").orElseThrow().asString());
     }
 
     /** Throws for the command "!". */
@@ -293,6 +309,7 @@ class ReplicaTest {
         final CompletableFuture<Void> released = new CompletableFuture<>();
         final List<Replica> replicas = threeReplicas(() -> new SlowSnapshotMachine(snapshots, released));
         replicas.forEach(replica -> replica.submit("a"));
+        outgrowLog(replicas.getFirst());
         final int leader = replicas.getFirst().status().leader().orElseThrow().nodeId();
         final Replica healthy = replicas.get(leader % 3);
         final int restarted = (leader + 1) % 3 + 1;
@@ -366,7 +383,7 @@ class ReplicaTest {
 
         sessions.getFirst().join("replica.silent", (from, message) -> {});
         assertTimesOut(
-                "have not replied",
+                "has not started an election",
                 () -> sessions.get(1)
                         .replicate(
                                 "silent",
@@ -526,6 +543,7 @@ class ReplicaTest {
             }
         });
         replicas.getFirst().submit("a");
+        outgrowLog(replicas.getFirst());
         isHeapFull.set(true);
         for (int attempt = 0; attempt < 3; attempt++) {
             final GatunException failure = assertThrows(GatunException.class, () -> restart(replicas, 3));
@@ -567,7 +585,10 @@ class ReplicaTest {
         assertThrows(StateLostException.class, three::initialize);
         three.recoverFromSurvivor();
         assertEquals("ab", three.submit("b"));
-        three.recoverEmpty();
+        three.recoverFromSurvivor();
+        assertEquals(
+                CsError.EXIST,
+                assertThrows(GatunException.class, three::recoverEmpty).error());
         assertEquals("abc", three.submit("c"), "an intact state is never replaced");
     }
 
@@ -587,7 +608,8 @@ class ReplicaTest {
         final ReplicaStatus lost = replicas.getFirst().status();
         replicas.get(1).recoverEmpty();
         assertEquals("b", replicas.getFirst().submit("b"));
-        assertTrue(replicas.getFirst().status().stateId() > lost.appliedIndex());
+        assertNotEquals(lost.stateId(), replicas.getFirst().status().stateId());
+        assertTrue(replicas.getFirst().status().appliedIndex() > lost.appliedIndex() + 1);
     }
 
     @Test
@@ -748,5 +770,22 @@ class ReplicaTest {
             other.join();
             replicas.get(2).changeVoters(Set.of(1, 2, 3), WAIT_TIMEOUT);
         }
+    }
+
+    @Test
+    void shouldRefuseToRunOnCorosync() {
+        engines.getFirst().actAsCorosync(true);
+        final GatunException failure = assertThrows(GatunException.class, () -> replicate(1, new TextMachine()));
+        assertEquals(CsError.NOT_SUPPORTED, failure.error());
+    }
+
+    @Test
+    void shouldReadLocallyWithoutAMajority() {
+        final TextMachine text = new TextMachine();
+        final Replica one = replicate(1, text);
+        final List<Replica> others = List.of(replicate(2, new TextMachine()), initialize(3, new TextMachine()));
+        one.submit("a");
+        others.forEach(Replica::close);
+        assertEquals("a", one.readLocal(text::tail, WAIT_TIMEOUT));
     }
 }

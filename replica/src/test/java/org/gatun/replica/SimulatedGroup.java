@@ -8,11 +8,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,14 +25,16 @@ import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
+import org.gatun.ReplicaStatus;
 import org.gatun.ReplicaStatus.Phase;
-import org.gatun.View;
 import org.gatun.ipc.api.CsError;
+import org.gatun.replica.Decision.Outcome;
+import org.gatun.spi.DatagramGroup;
 
 /**
- * A simulated process group that can be partitioned and gives only the guarantees of extended virtual synchrony.
- * Members that move to the next view together deliver the same messages before it; others may deliver more, fewer, or
- * miss one in the middle. Deterministic for a seed. Not thread-safe.
+ * A simulated process group that can be partitioned, with the guarantees of a {@link org.gatun.spi.DatagramListener}: of
+ * the messages of one view, each member delivers a prefix. Datagrams are reordered, and may be lost or duplicated.
+ * Deterministic for a seed. Not thread-safe.
  */
 final class SimulatedGroup {
     private record Sent(Member from, ByteBuffer message) {}
@@ -40,41 +44,44 @@ final class SimulatedGroup {
         final Member member;
         final RecordingStateMachine machine = new RecordingStateMachine();
         final ReplicaCore core;
-        private final Deque<ByteBuffer> outbox = new ArrayDeque<>();
-        private final Deque<ByteBuffer> parts = new ArrayDeque<>();
-        private final Deque<Runnable> applierTasks = new ArrayDeque<>();
-        private final Deque<Runnable> afterMessage = new ArrayDeque<>();
-        private final Deque<Runnable> storageTasks = new ArrayDeque<>();
         /** The process's disk, or {@code null}. */
         final SimulatedDisk disk;
-        /** Whether the state machine's thread or the disk does not run. */
-        boolean isApplierHung;
+        /** The threads that do not run. */
+        final Set<Worker> hungWorkers = EnumSet.noneOf(Worker.class);
 
-        boolean isDiskHung;
-        /** Whether a write has failed or the state machine has diverged, which stops the process. */
-        private boolean hasCrashed;
+        final List<String> warnings = new ArrayList<>();
+        /** What has stopped the process: a failed write, or a reason that an operator must act on. */
+        RuntimeException failure;
+        /** The numbers of datagrams and of their bytes that this process has received. */
+        int datagramCount;
 
+        long datagramBytes;
+
+        private final Deque<ByteBuffer> outbox = new ArrayDeque<>();
+        private final List<Sent> datagrams = new ArrayList<>();
+        private final Map<Worker, Deque<Runnable>> tasks = new EnumMap<>(Worker.class);
         private List<Sent> order = new ArrayList<>();
         private int delivered;
         private boolean wasReady;
-        private List<Member> view = List.of();
 
-        private Process(final Member member, final PartitionPolicy rule) {
+        private Process(final Member member, final int voterCount, final boolean isReplacement) {
             this.member = member;
             disk = isDurable ? disks.computeIfAbsent(member.nodeId(), node -> new SimulatedDisk()) : null;
-            core = new ReplicaCore(
+            final ReplicaContext context = new ReplicaContext(
                     machine,
-                    new ReplicaCore.Settings(rule, TEMPORARY, maxBacklogBytes, MIN_LOG_BYTES),
+                    new ReplicaContext.Settings(
+                            voterCount, isReplacement, skippedIndexes, TEMPORARY, maxBacklogBytes, MIN_LOG_BYTES),
                     disk,
                     this,
                     random::nextLong,
                     new LogClock(() -> wallClockOffsetNs + clockNs + member.nodeId() * CLOCK_SKEW_NS, () -> clockNs));
+            core = new ReplicaCore(context);
             try {
-                core.load();
+                context.load();
             } catch (final IOException e) {
                 throw new UncheckedIOException(e);
             }
-            core.initialize();
+            core.recover(Outcome.INITIALIZE, null);
         }
 
         @Override
@@ -83,23 +90,18 @@ final class SimulatedGroup {
         }
 
         @Override
-        public void sendSnapshot(final SnapshotSender transfer, final Snapshot snapshot) {
-            transfer.send(snapshot, parts::add);
+        public void sendDatagram(final int nodeId, final ByteBuffer message) {
+            assertTrue(message.remaining() <= DatagramGroup.MAX_DATAGRAM_BYTES);
+            for (final Process target : running()) {
+                if (target.member.nodeId() == nodeId && target.order == order && !isDatagramFault()) {
+                    target.datagrams.addAll(Collections.nCopies(isDatagramFault() ? 2 : 1, new Sent(member, message)));
+                }
+            }
         }
 
         @Override
-        public void runOnApplier(final Runnable task) {
-            applierTasks.add(task);
-        }
-
-        @Override
-        public void runOnStorage(final Runnable task) {
-            storageTasks.add(task);
-        }
-
-        @Override
-        public void runAfterMessage(final Runnable task) {
-            afterMessage.add(task);
+        public void run(final Worker worker, final Runnable task) {
+            tasks.computeIfAbsent(worker, _ -> new ArrayDeque<>()).add(task);
         }
 
         @Override
@@ -108,54 +110,65 @@ final class SimulatedGroup {
         }
 
         @Override
-        public void onSnapshotFailure(final Throwable cause) {}
+        public void warn(final String message, final Throwable cause) {
+            warnings.add(message);
+        }
+
+        void setHung(final Worker worker, final boolean isHung) {
+            if (isHung) {
+                hungWorkers.add(worker);
+            } else {
+                hungWorkers.remove(worker);
+            }
+        }
+
+        private List<Worker> runnableWorkers() {
+            return tasks.keySet().stream()
+                    .filter(worker -> !tasks.get(worker).isEmpty() && !hungWorkers.contains(worker))
+                    .toList();
+        }
 
         /** Runs the next task of a thread that is not hung, if there is one. */
         private boolean runTask() {
-            final boolean canApply = !applierTasks.isEmpty() && !isApplierHung;
-            final boolean canWrite = !storageTasks.isEmpty() && !isDiskHung;
-            if (!canApply && !canWrite) {
-                return false;
+            final List<Worker> runnable = runnableWorkers();
+            if (!runnable.isEmpty()) {
+                handle(tasks.get(runnable.get(random.nextInt(runnable.size()))).remove());
+            }
+            return !runnable.isEmpty();
+        }
+
+        private void handle(final Runnable event) {
+            if (failure != null) {
+                return;
             }
             try {
-                (canApply && (!canWrite || random.nextBoolean()) ? applierTasks : storageTasks)
-                        .poll()
-                        .run();
-            } catch (final UncheckedIOException e) {
-                hasCrashed = true;
-                return true;
-            } catch (final IllegalStateException e) {
-                if (!machine.hasDiverged() || !e.getMessage().contains("not deterministic")) {
-                    throw e;
-                }
-                hasCrashed = true;
-                return true;
+                event.run();
+            } catch (final UncheckedIOException | ReplicaFailure e) {
+                failure = e;
+                return;
             }
-            wasReady |= core.status().phase() == Phase.READY;
+            wasReady |= status().phase() == Phase.READY;
             afterDelivery.accept(this);
-            return true;
         }
 
-        /** Submits a command, or a no-op if it is {@code null}. */
+        ReplicaStatus status() {
+            return core.report().status();
+        }
+
+        /** Submits a command, or a read if it is {@code null}. A read's result is the list of commands. */
         SubmittedCommand submit(final byte[] command) {
-            return core.submit(new SubmittedCommand(command, null));
+            return core.submit(new SubmittedCommand(command, command == null ? machine::log : null));
         }
 
-        /** Runs the rest of a test while this process's state machine is in a query. */
-        void whileInQuery(final Runnable rest) {
-            final SubmittedCommand read = core.submit(new SubmittedCommand(null, () -> {
-                isApplierHung = true;
-                rest.run();
-                return null;
-            }));
-            while (!isApplierHung) {
-                assertTrue(step(), () -> "the query did not run: " + read.failure);
-            }
+        /** Asks for a new state from a snapshot, or from a survivor if it is {@code null}. */
+        long recover(final Snapshot snapshot) {
+            return core.recover(
+                    snapshot == null ? Outcome.RECOVER_FROM_SURVIVOR : Outcome.RECOVER_FROM_SNAPSHOT, snapshot);
         }
 
         /** Runs the next task of the applier, even if it is hung. */
         void runApplierTask() {
-            applierTasks.remove().run();
+            tasks.get(Worker.APPLIER).remove().run();
         }
 
         /** Returns the number of messages that this process has delivered in its view. */
@@ -163,24 +176,10 @@ final class SimulatedGroup {
             return delivered;
         }
 
-        boolean hasCrashed() {
-            return hasCrashed;
-        }
-
         private void deliver(final Sent sent) {
-            if (hasCrashed
-                    || lossOneIn > 0
-                            && random.nextInt(lossOneIn) == 0
-                            && !sent.from().equals(member)) {
-                return;
-            }
             clockNs += DELIVERY_NS;
-            core.message(sent.from(), ByteBuffer.wrap(sent.message().array()));
-            while (!afterMessage.isEmpty()) {
-                afterMessage.poll().run();
-            }
-            wasReady |= core.status().phase() == Phase.READY;
-            afterDelivery.accept(this);
+            handle(() ->
+                    core.onMessage(sent.from(), ByteBuffer.wrap(sent.message().array())));
         }
 
         /** Returns whether this process is known to vote with a state. */
@@ -189,14 +188,11 @@ final class SimulatedGroup {
         }
 
         private boolean isIdle() {
-            return hasCrashed
-                    || !hasMessages()
-                            && (applierTasks.isEmpty() || isApplierHung)
-                            && (storageTasks.isEmpty() || isDiskHung);
+            return failure != null || !hasMessages() && runnableWorkers().isEmpty();
         }
 
         private boolean hasMessages() {
-            return !outbox.isEmpty() || !parts.isEmpty() || delivered < order.size();
+            return !outbox.isEmpty() || !datagrams.isEmpty() || delivered < order.size();
         }
     }
 
@@ -223,7 +219,8 @@ final class SimulatedGroup {
     private boolean isDurable;
     private long maxBacklogBytes = Long.MAX_VALUE;
     private int nextPid = 1;
-    private int lossOneIn;
+    private int datagramFaultOneIn;
+    private Set<Long> skippedIndexes = Set.of();
     private long clockNs;
     private long wallClockOffsetNs;
     private Consumer<Process> afterDelivery = process -> {};
@@ -243,9 +240,13 @@ final class SimulatedGroup {
         isDurable = true;
     }
 
-    /** Replaces a node's disk with an empty one, for the next process. */
-    void replaceDisk(final int node) {
-        disks.remove(node);
+    /** Gives a node another disk for its next process, and returns the former one. */
+    SimulatedDisk replaceDisk(final int node, final SimulatedDisk disk) {
+        return disks.put(node, disk);
+    }
+
+    void setSkippedIndexes(final Set<Long> indexes) {
+        skippedIndexes = indexes;
     }
 
     /** Sets the backlog at which the processes that start from now on withdraw. */
@@ -272,12 +273,13 @@ final class SimulatedGroup {
         return processes.containsKey(node);
     }
 
-    /**
-     * Violates the delivery guarantees by dropping one in {@code oneIn} deliveries, of any message kind. 0 disables
-     * loss.
-     */
-    void setLossRate(final int oneIn) {
-        lossOneIn = oneIn;
+    /** Loses one in this many datagrams, and duplicates as many. 0 disables both. */
+    void setDatagramFaults(final int oneIn) {
+        datagramFaultOneIn = oneIn;
+    }
+
+    private boolean isDatagramFault() {
+        return datagramFaultOneIn > 0 && random.nextInt(datagramFaultOneIn) == 0;
     }
 
     /** Steps the wall clocks of all nodes. */
@@ -291,12 +293,17 @@ final class SimulatedGroup {
     }
 
     void start(final int node, final PartitionPolicy own) {
-        processes.put(node, new Process(new Member(node, nextPid++), own));
+        processes.put(node, new Process(new Member(node, nextPid++), own.voterCount(), false));
+    }
+
+    /** Starts a process whose directory may replace the one with which its node has voted. */
+    void startReplacement(final int node) {
+        processes.put(node, new Process(new Member(node, nextPid++), rule.voterCount(), true));
     }
 
     /** Starts a second process on a node, identified by {@code number} from then on. */
     void startSecond(final int node, final int number) {
-        processes.put(number, new Process(new Member(node, nextPid++), rule));
+        processes.put(number, new Process(new Member(node, nextPid++), rule.voterCount(), false));
     }
 
     /**
@@ -307,24 +314,11 @@ final class SimulatedGroup {
         observers.add(new Member(node, 0));
     }
 
-    /**
-     * Kills a process, which the others notice at the next {@link #partition}. Another process on its node shares the
-     * engine, and so delivers everything that the killed one did.
-     */
+    /** Kills a process, which the others notice at the next {@link #partition}. */
     void kill(final int node) {
         final Process killed = processes.remove(node);
-        if (killed != null) {
-            if (killed.disk != null) {
-                killed.disk.crash();
-            }
-            running().stream()
-                    .filter(process -> process.member.nodeId() == killed.member.nodeId())
-                    .forEach(process -> {
-                        process.machine.markUnused();
-                        while (process.order == killed.order && process.delivered < killed.delivered) {
-                            process.deliver(process.order.get(process.delivered++));
-                        }
-                    });
+        if (killed != null && killed.disk != null) {
+            killed.disk.crash();
         }
     }
 
@@ -335,7 +329,7 @@ final class SimulatedGroup {
     void restartEngine(final Process process) {
         process.order = new ArrayList<>();
         process.delivered = 0;
-        process.core.disconnect();
+        process.handle(process.core::onDisconnect);
     }
 
     /** Suspends a process until the next {@link #partition} or until it is resumed. */
@@ -350,26 +344,29 @@ final class SimulatedGroup {
     /** Delivers a timer tick to every process that is not hung. */
     void tick() {
         running().stream()
-                .filter(process -> !hung.contains(process) && !process.hasCrashed)
-                .forEach(process -> process.core.onTick());
+                .filter(process -> !hung.contains(process))
+                .forEach(process -> process.handle(process.core::onTick));
     }
 
     /** Partitions the cluster. Nodes that map to the same number form one partition. */
     void partition(final Map<Integer, Integer> partitionOfNode) {
-        final Map<List<Sent>, Map<Integer, List<Process>>> together = new IdentityHashMap<>();
+        for (final Process process : running()) {
+            final int end = random.nextBoolean() ? process.order.size() : random.nextInt(process.order.size() + 1);
+            while (process.delivered < end) {
+                process.deliver(process.order.get(process.delivered++));
+            }
+        }
+        partitionAtOnce(partitionOfNode);
+    }
+
+    /** Partitions the cluster before any further message is delivered. */
+    void partitionAtOnce(final Map<Integer, Integer> partitionOfNode) {
         final Map<Integer, List<Process>> parts = new TreeMap<>();
         for (final Process process : running()) {
-            final int partition = partitionOfNode.get(process.member.nodeId());
-            parts.computeIfAbsent(partition, key -> new ArrayList<>()).add(process);
-            together.computeIfAbsent(process.order, key -> new TreeMap<>())
-                    .computeIfAbsent(partition, key -> new ArrayList<>())
+            process.handle(process.core::onRingEnd);
+            parts.computeIfAbsent(partitionOfNode.get(process.member.nodeId()), key -> new ArrayList<>())
                     .add(process);
         }
-        // Sort only so that random numbers are drawn in a reproducible order.
-        final List<List<Process>> all = new ArrayList<>();
-        together.values().forEach(groups -> all.addAll(groups.values()));
-        all.sort(Comparator.comparing(group -> group.getFirst().member));
-        all.forEach(this::finish);
         parts.forEach((partition, group) -> view(
                 group,
                 observers.stream()
@@ -381,28 +378,6 @@ final class SimulatedGroup {
         running().stream().filter(process -> random.nextInt(3) == 0).forEach(slow::add);
     }
 
-    /** Delivers the same final messages of the old view to processes that stay together. */
-    private void finish(final List<Process> group) {
-        final List<Sent> order = group.getFirst().order;
-        final int common =
-                group.stream().mapToInt(process -> process.delivered).max().orElseThrow();
-        final List<Sent> rest = new ArrayList<>();
-        boolean hasGap = false;
-        for (final Sent sent : order.subList(common, order.size())) {
-            if (group.stream().anyMatch(process -> process.member.equals(sent.from()))) {
-                rest.add(sent);
-            } else if (!hasGap && random.nextInt(3) > 0) {
-                rest.add(sent);
-            } else {
-                hasGap = true;
-            }
-        }
-        for (final Process process : group) {
-            order.subList(process.delivered, common).forEach(process::deliver);
-            rest.forEach(process::deliver);
-        }
-    }
-
     private void view(final List<Process> partition, final List<Member> others) {
         final List<Sent> order = new ArrayList<>();
         final List<Member> members = Stream.concat(
@@ -410,20 +385,9 @@ final class SimulatedGroup {
                 .sorted()
                 .toList();
         for (final Process process : partition) {
-            final List<Member> before = process.view;
             process.order = order;
             process.delivered = 0;
-            process.view = members;
-            process.core.view(
-                    new View(
-                            members,
-                            members.stream()
-                                    .filter(member -> !before.contains(member))
-                                    .toList(),
-                            before.stream()
-                                    .filter(member -> !members.contains(member))
-                                    .toList()),
-                    process.member);
+            process.handle(() -> process.core.onView(members, process.member));
         }
     }
 
@@ -458,9 +422,15 @@ final class SimulatedGroup {
         if ((!process.hasMessages() || random.nextInt(3) == 0) && process.runTask()) {
             return;
         }
-        final boolean isShort = process.parts.isEmpty() || !process.outbox.isEmpty() && random.nextBoolean();
-        final Deque<ByteBuffer> queue = isShort ? process.outbox : process.parts;
-        if (!queue.isEmpty() && (process.delivered == process.order.size() || random.nextBoolean())) {
+        final Deque<ByteBuffer> queue = process.outbox;
+        final boolean hasMulticasts = !queue.isEmpty() || process.delivered < process.order.size();
+        if (!process.datagrams.isEmpty() && (!hasMulticasts || random.nextBoolean())) {
+            final Sent datagram =
+                    process.datagrams.remove(random.nextInt(4) > 0 ? 0 : random.nextInt(process.datagrams.size()));
+            process.datagramCount++;
+            process.datagramBytes += datagram.message().remaining();
+            process.deliver(datagram);
+        } else if (!queue.isEmpty() && (process.delivered == process.order.size() || random.nextBoolean())) {
             // Under back pressure, other kinds overtake the commands in the outbox.
             final ByteBuffer message = random.nextBoolean()
                     ? queue.peek()
@@ -468,10 +438,10 @@ final class SimulatedGroup {
                             .filter(queued -> !ReplicaMessages.isCommand(queued))
                             .findFirst()
                             .orElse(queue.peek());
-            queue.remove(message);
+            queue.removeIf(queued -> queued == message);
             if (ReplicaMessages.isCommand(message) && message.remaining() >= TOO_LONG) {
-                process.core.submissions.reject(
-                        ReplicaMessages.entryOf(message).number(), new GatunException("test", CsError.TOO_BIG));
+                process.core.submissions.refuse(
+                        ReplicaMessages.batchOf(message).firstNumber(), new GatunException("test", CsError.TOO_BIG));
             } else {
                 process.order.add(new Sent(process.member, message));
             }

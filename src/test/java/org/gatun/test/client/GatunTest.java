@@ -13,16 +13,15 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
 import org.gatun.GroupListener;
 import org.gatun.Member;
+import org.gatun.PartitionPolicy;
 import org.gatun.QuorumState;
 import org.gatun.Replica;
 import org.gatun.View;
@@ -31,7 +30,6 @@ import org.gatun.Watch;
 import org.gatun.client.CfgShutdown;
 import org.gatun.examples.Chat;
 import org.gatun.examples.Counter;
-import org.gatun.examples.Lock;
 import org.gatun.ipc.api.CsError;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
@@ -238,47 +236,33 @@ class GatunTest extends MixedRing {
     }
 
     @Test
-    void shouldRunTheCounter() {
-        try (JavaProgram one = new JavaProgram(cluster().engine(1), Counter.class, cluster()::diagnosis);
-                JavaProgram two = new JavaProgram(cluster().engine(2), Counter.class, cluster()::diagnosis)) {
-            await(
-                    "two numbers of each",
-                    () -> true,
-                    () -> one.reports().size() >= 2 && two.reports().size() >= 2);
-            final List<String> all = Stream.concat(one.reports().stream(), two.reports().stream())
-                    .toList();
-            assertEquals(all.size(), Set.copyOf(all).size(), () -> "a number twice: " + all);
-            assertTrue(all.containsAll(List.of("1", "2", "3")), () -> "a number is missing: " + all);
+    void shouldRefuseReplicaOnCorosyncAndLeaveItHealthy() {
+        final EngineUnderTest engine = cluster().engine(node(EngineKind.COROSYNC));
+        final long pid = engine.pid();
+        final RecordingListener recorded = new RecordingListener();
+        try (Gatun gatun = connect(engine.nodeId())) {
+            final GatunException refusal = open(
+                    engine.nodeId(),
+                    () -> assertThrows(GatunException.class, () -> gatun.replicate("refused", new Counter())));
+            assertEquals(CsError.NOT_SUPPORTED, refusal.error(), refusal::toString);
+            gatun.join("after-refusal", recorded).send("a");
+            await("the message", () -> 1, recorded.messages::size);
         }
+        assertEquals(pid, engine.pid());
+        cluster().awaitRing(cluster().mix().nodeIds(), Cluster.FORMATION);
     }
 
+    /** {@code ReplicaInteropTest} covers several replicas beside a C member. */
     @Test
-    void shouldReleaseLockWhenHolderDies() {
-        try (JavaProgram other = new JavaProgram(cluster().engine(2), Lock.class, cluster()::diagnosis)) {
-            try (JavaProgram holder = new JavaProgram(cluster().engine(1), Lock.class, cluster()::diagnosis)) {
-                holder.await("lock ", WAIT_TIMEOUT);
-                // The holder keeps the lock for a second, so it is killed while holding it.
-            }
-            try (JavaProgram next = new JavaProgram(cluster().engine(1), Lock.class, cluster()::diagnosis)) {
-                next.await("lock ", WAIT_TIMEOUT);
-                other.await("lock ", WAIT_TIMEOUT);
-            }
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void shouldReplicateCounterAcrossNodes(final EngineKind kind) throws InterruptedException {
+    void shouldReplicateCounterBesideCorosync() throws InterruptedException {
         final int count = 200;
-        final int node1 = node(kind);
-        final int node2 = other(node1);
-        try (Gatun gatun1 = connect(node1);
-                Gatun gatun2 = connect(node2);
-                Replica counter1 = open(node1, () -> gatun1.replicate("counter", new Counter()));
-                Replica counter2 = open(node2, () -> gatun2.replicate("counter", new Counter()))) {
-            counter1.initialize();
-            final List<Thread> threads = Stream.of(counter1, counter2, counter1)
-                    .map(counter -> Thread.ofVirtual().start(() -> {
+        final int nodeId = node(EngineKind.GATUN);
+        try (Gatun gatun = connect(nodeId);
+                Replica counter =
+                        open(nodeId, () -> gatun.replicate("counter", new Counter(), PartitionPolicy.majority(1)))) {
+            counter.initialize();
+            final List<Thread> threads = IntStream.range(0, 3)
+                    .mapToObj(_ -> Thread.ofVirtual().start(() -> {
                         for (int i = 0; i < count; i++) {
                             counter.submit("1");
                         }
@@ -287,9 +271,8 @@ class GatunTest extends MixedRing {
             for (final Thread thread : threads) {
                 assertTrue(thread.join(WAIT_TIMEOUT));
             }
-            assertEquals("not a number: x", counter1.submit("x"));
-            assertEquals("600", counter1.submit("0"));
-            assertEquals("601", counter2.submit("1"));
+            assertEquals("not a number: x", counter.submit("x"));
+            assertEquals("600", counter.submit("0"));
         }
     }
 

@@ -1,9 +1,11 @@
 package org.gatun.replica;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.rocksdb.InfoLogLevel;
@@ -17,32 +19,40 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * A store in a RocksDB database. This is the only class that needs RocksDB.
+ * A RocksDB database, with snapshots as files beside it. This is the only class that needs RocksDB.
  *
  * <p>RocksDB cannot tell a truncated or missing file from a write that a crash has interrupted, and then opens an
  * earlier state. To detect that, the sequence number of each commit is written to a file of its own. That write follows
  * the commit and is not synced, so the number is never ahead of an intact database.
  */
-final class RocksDbStore implements KeyValueStore {
+final class RocksDbDisk implements Disk {
     /** RocksDB reserves about this much disk space for each write-ahead log, and twice as much memory. */
     private static final long WRITE_BUFFER_BYTES = 16 * 1024 * 1024;
 
     private static final long INFO_LOG_BYTES = 1024 * 1024;
 
+    private static final String SNAPSHOT_PREFIX = "SNAPSHOT-";
+
+    /** Keeps the database open during a scan. */
+    private final Object scanLock = new Object();
+
+    private final Path directory;
     private final Options options;
     private final RocksDB database;
     private final RandomAccessFile lastCommit;
     private final WriteOptions synced = new WriteOptions().setSync(true);
     private final WriteBatch batch = new WriteBatch();
 
-    private RocksDbStore(final Options options, final RocksDB database, final RandomAccessFile lastCommit) {
+    private RocksDbDisk(
+            final Path directory, final Options options, final RocksDB database, final RandomAccessFile lastCommit) {
+        this.directory = directory;
         this.lastCommit = lastCommit;
         this.options = options;
         this.database = database;
     }
 
     /** Opens or creates the database in an existing directory, and locks it. */
-    static KeyValueStore open(final Path directory) throws IOException {
+    static Disk open(final Path directory) throws IOException {
         loadLibrary(directory);
 
         // The default recovery mode drops everything after a damaged record, although it may have been voted for.
@@ -55,11 +65,11 @@ final class RocksDbStore implements KeyValueStore {
                 .setKeepLogFileNum(2);
         final RandomAccessFile lastCommit =
                 new RandomAccessFile(directory.resolve("LAST_COMMIT").toFile(), "rw");
-        final RocksDbStore store;
-        try (FileChannel parent = FileChannel.open(directory.toRealPath().resolve(".."))) {
+        final RocksDbDisk store;
+        try {
             // RocksDB syncs the entries of its directory, but not the directory's own.
-            parent.force(true);
-            store = new RocksDbStore(options, RocksDB.open(options, directory.toString()), lastCommit);
+            Backup.syncDirectory(directory.toRealPath().resolve(".."));
+            store = new RocksDbDisk(directory, options, RocksDB.open(options, directory.toString()), lastCommit);
         } catch (final IOException | RocksDBException e) {
             options.close();
             lastCommit.close();
@@ -84,15 +94,21 @@ final class RocksDbStore implements KeyValueStore {
 
     @Override
     public void scan(final byte[] from, final byte[] to, final Visitor visitor) throws IOException {
-        try (RocksIterator entries = database.newIterator()) {
-            for (entries.seek(from);
-                    entries.isValid() && Arrays.compareUnsigned(entries.key(), to) < 0;
-                    entries.next()) {
-                visitor.visit(entries.key(), entries.value());
+        synchronized (scanLock) {
+            if (!database.isOwningHandle()) {
+                throw new IOException("the directory is closed");
             }
-            entries.status();
-        } catch (final RocksDBException e) {
-            throw new IOException(e.getMessage(), e);
+            try (RocksIterator entries = database.newIterator()) {
+                entries.seek(from);
+                while (entries.isValid()
+                        && Arrays.compareUnsigned(entries.key(), to) < 0
+                        && visitor.visit(entries.value())) {
+                    entries.next();
+                }
+                entries.status();
+            } catch (final RocksDBException e) {
+                throw new IOException(e.getMessage(), e);
+            }
         }
     }
 
@@ -128,11 +144,42 @@ final class RocksDbStore implements KeyValueStore {
         }
     }
 
+    private Path snapshotFile(final long id) {
+        return directory.resolve(SNAPSHOT_PREFIX + Long.toHexString(id));
+    }
+
+    @Override
+    public void writeSnapshot(final long id, final Snapshot snapshot) throws IOException {
+        try (OutputStream out = new PacedFileStream(snapshotFile(id))) {
+            snapshot.open().transferTo(out);
+        }
+        Backup.syncDirectory(directory);
+    }
+
+    @Override
+    public Snapshot loadSnapshot(final long id) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, SNAPSHOT_PREFIX + "*")) {
+            for (final Path file : files) {
+                if (!file.equals(snapshotFile(id))) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+        return id == 0 ? null : Snapshot.ofFile(snapshotFile(id));
+    }
+
+    @Override
+    public void deleteSnapshot(final long id) throws IOException {
+        Files.deleteIfExists(snapshotFile(id));
+    }
+
     @Override
     public void close() {
         batch.close();
         synced.close();
-        database.close();
+        synchronized (scanLock) {
+            database.close();
+        }
         options.close();
         try {
             lastCommit.close();
