@@ -123,6 +123,9 @@ abstract class Comparison implements Callable<Integer> {
     }
 
     private void measureAll() {
+        require(
+                !contenders.contains(Contender.EMBEDDED) || this instanceof DurableCommitBenchmark,
+                "only bench replica measures EMBEDDED");
         if (baseline == null) {
             require(!contenders.contains(Contender.BASELINE), "BASELINE needs --baseline");
         } else {

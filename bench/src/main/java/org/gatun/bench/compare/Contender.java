@@ -16,13 +16,15 @@ enum Contender {
     /** C corosync on the odd nodes and Gatun on the even nodes. */
     MIXED("mixed ring", "CG"),
     /** Another build of Gatun; see {@code --baseline}. */
-    BASELINE("Gatun, baseline", "G");
+    BASELINE("Gatun, baseline", "G"),
+    /** The engine of this checkout inside each replica's process. Only {@link DurableCommitBenchmark} supports it. */
+    EMBEDDED("Gatun, embedded", "G");
 
     private static final List<String> LOSSY_NETWORK_TUNING =
             List.of("token_retransmit: 50", "hold: 30", "seqno_unchanged_const: 2", "netmtu: 1300");
 
     private final String text;
-    /** The repeating pattern of {@link EngineMix} letters, or empty if the contender has no separate engine. */
+    /** The repeating pattern of {@link EngineMix} letters, or empty if the contender has no engine. */
     private final String pattern;
 
     Contender(final String text, final String pattern) {

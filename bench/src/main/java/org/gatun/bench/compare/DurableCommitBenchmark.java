@@ -4,6 +4,7 @@ import static org.gatun.bench.replica.ReplicaMember.COMMAND_BYTES;
 import static org.gatun.bench.replica.ReplicaMember.NODES;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -19,18 +20,18 @@ import org.gatun.test.hosts.Network;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bench replica}: compares durable replicas with jgroups-raft, on the clean network of {@code bench network}. */
+/** {@code bench replica}: compares durable replicas with jgroups-raft, on a network of {@code bench network}. */
 @Command(
         name = "replica",
         description =
                 "Measures durable commits on three nodes: latency, throughput, and the outage after the leader is "
-                        + "killed. JGROUPS is jgroups-raft, and --jgroups-options apply to Gatun's replicas too. Needs root.")
+                        + "killed. JGROUPS is jgroups-raft, and --jgroups-options apply to Gatun's replicas too. "
+                        + "EMBEDDED runs each engine in its replica's process. Needs root.")
 public final class DurableCommitBenchmark extends Comparison {
-    private static final NetworkScenario NETWORK = NetworkScenario.parse("nodes=" + NODES);
     /** Few commands in flight make small batches, so that the code for each batch is compiled too. */
     private static final int WARMUP_IN_FLIGHT = 4;
 
-    @Option(names = "--seconds", description = "Duration of each of the two latency loads and of the throughput load.")
+    @Option(names = "--seconds", description = "Duration of each latency load and of the throughput load.")
     private double seconds = 4;
 
     @Option(names = "--warmup", description = "Warm-up time in seconds, with load on all nodes.")
@@ -39,22 +40,30 @@ public final class DurableCommitBenchmark extends Comparison {
     @Option(names = "--in-flight", description = "Number of pending commands in the throughput load.")
     private int inFlight = 1000;
 
+    @Option(names = "--delay", description = "One-way delay of the network in ms.")
+    private double delayMs = 0.1;
+
     /** Creates the command with its defaults. */
     public DurableCommitBenchmark() {
-        super(5, Contender.JGROUPS, Contender.GATUN);
+        super(5, Contender.JGROUPS, Contender.GATUN, Contender.EMBEDDED);
     }
 
     @Override
     String prepare() {
         require(seconds > 0 && warmup >= 0 && inFlight > 0, "--seconds, --warmup or --in-flight is out of range");
+        require(delayMs >= 0, "--delay must not be negative");
         return "durable commits of " + COMMAND_BYTES + " bytes, beside jgroups-raft with the same JVM options; "
-                + NETWORK.description("") + "; " + seconds + " s after " + warmup + " s of warm-up";
+                + scenario().description("") + "; " + seconds + " s after " + warmup + " s of warm-up";
+    }
+
+    private NetworkScenario scenario() {
+        return NetworkScenario.parse("nodes=" + NODES + ":delay=" + delayMs);
     }
 
     @Override
     void measure(final int round, final List<Contender> order) {
         for (final Contender contender : order) {
-            final Future<?> watchdog = watchdog(contender.text(), warmup + 3 * seconds);
+            final Future<?> watchdog = watchdog(contender.text(), warmup + 4 * seconds);
             try (Replicas replicas = new Replicas(contender, round)) {
                 replicas.measure();
             } catch (final RuntimeException | AssertionError e) {
@@ -70,47 +79,62 @@ public final class DurableCommitBenchmark extends Comparison {
     private final class Replicas implements AutoCloseable {
         private final Contender contender;
         private final int round;
-        /** The engines, or {@code null} for jgroups-raft. */
+        /** The engines, or {@code null} for jgroups-raft. Embedded engines use only its configuration files. */
         private final Cluster cluster;
 
         private final Network network;
         private final Path directory =
                 CheckoutPaths.work("replicas-" + ProcessHandle.current().pid());
         private final Map<Integer, LoadProcess> members = new TreeMap<>();
+        /** The median latency of one client, by node id. */
+        private final Map<Integer, Double> p50Us = new TreeMap<>();
 
         Replicas(final Contender contender, final int round) {
             this.contender = contender;
             this.round = round;
+            final NetworkScenario scenario = scenario();
             cluster = contender.hasEngines()
-                    ? cluster(contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), NODES, NETWORK::createNetwork)
+                    ? cluster(contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), NODES, scenario::createNetwork)
                     : null;
-            network = cluster == null ? NETWORK.createNetwork(NODES) : cluster.network();
+            network = cluster == null ? scenario.createNetwork(NODES) : cluster.network();
         }
 
         void measure() {
-            if (cluster != null) {
+            final boolean hasDaemons = cluster != null && contender != Contender.EMBEDDED;
+            if (hasDaemons) {
                 cluster.start();
             }
             network.hosts().forEach(this::start);
             members.values().forEach(LoadProcess::awaitReady);
             warmUp(warmup);
-            load("one client on the leader", this::latency);
-            load("one client on a follower", leader -> latency(follower(leader)));
+            measureLatencies();
             load(inFlight + " in flight on the leader", this::throughput);
             final int killed = outage("leader killed", false);
-            if (cluster != null) {
+            if (hasDaemons) {
                 start(network.host(killed)).awaitReady();
                 warmUp(warmup / 4);
                 outage("leader and its engine killed", true);
             }
         }
 
+        private void measureLatencies() {
+            load("one client on the leader", this::latency);
+            load("one client on a follower", leader -> latency(follower(leader)));
+            load("one client: mean of the three nodes", leader -> {
+                members.keySet().stream().filter(id -> !p50Us.containsKey(id)).forEach(this::latency);
+                return Map.of(Metric.P50_US, p50Us.values().stream().reduce(0.0, Double::sum) / NODES);
+            });
+        }
+
         private LoadProcess start(final Host host) {
             final String id = Integer.toString(host.index());
-            final List<String> arguments = List.of(
+            final List<String> arguments = new ArrayList<>(List.of(
                     cluster == null ? "raft" : "gatun",
                     id,
-                    directory.resolve(id).toString());
+                    directory.resolve(id).toString()));
+            if (contender == Contender.EMBEDDED) {
+                arguments.add(cluster.engine(host.index()).configuration().toString());
+            }
             members.put(host.index(), LoadProcess.java(host, jgroupsOptions, ReplicaMember.class, arguments));
             return members.get(host.index());
         }
@@ -149,8 +173,9 @@ public final class DurableCommitBenchmark extends Comparison {
         private Map<Metric, Double> latency(final int nodeId) {
             settle(nodeId);
             final Map<String, Double> values = members.get(nodeId).numbers(request(nodeId, "latency " + seconds));
+            p50Us.put(nodeId, values.get("p50") / 1e3);
             return Map.of(
-                    Metric.P50_US, values.get("p50") / 1e3,
+                    Metric.P50_US, p50Us.get(nodeId),
                     Metric.P99_US, values.get("p99") / 1e3,
                     Metric.SAMPLES, values.get("samples"));
         }

@@ -17,6 +17,7 @@ import org.HdrHistogram.Histogram;
 import org.gatun.Gatun;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
+import org.gatun.embedded.GatunEngine;
 import org.jgroups.JChannel;
 import org.jgroups.conf.ConfiguratorFactory;
 import org.jgroups.conf.ProtocolConfiguration;
@@ -27,8 +28,9 @@ import org.jgroups.raft.RaftHandle;
 /**
  * One of three durable replicas of a {@link Counter}, with a load generator that is the same for both libraries.
  *
- * <p>The arguments are {@code gatun} or {@code raft}, the node id and a directory. The program prints {@code ready}
- * once all three replicas run. It then prints one line for each line of input, and exits at end of input.
+ * <p>The arguments are {@code gatun} or {@code raft}, the node id, a directory and, for an embedded engine, its
+ * {@code corosync.conf}. The program prints {@code ready} once all three replicas run. It then prints one line for each
+ * line of input, and exits at end of input.
  *
  * <pre>
  *  leader                    the node id of the leader
@@ -65,7 +67,7 @@ public final class ReplicaMember {
         // Both libraries may log to standard output.
         System.setOut(System.err);
         try {
-            final ReplicaMember member = args[0].equals("gatun") ? gatun(args[2]) : raft(args[1], args[2]);
+            final ReplicaMember member = args[0].equals("gatun") ? gatun(args) : raft(args[1], args[2]);
             out.println("ready");
             member.serve(out, new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII)));
             System.exit(0);
@@ -75,14 +77,19 @@ public final class ReplicaMember {
         }
     }
 
-    private static ReplicaMember gatun(final String directory) {
-        final Replica replica = Gatun.connect()
-                .replicate(NAME, new Counter(), ReplicaOptions.defaults().withDirectory(Path.of(directory)));
+    private static ReplicaMember gatun(final String[] args) {
+        final ReplicaOptions options = ReplicaOptions.defaults().withDirectory(Path.of(args[2]));
+        final Gatun gatun = args.length > 3 ? embedded(Path.of(args[3])) : Gatun.connect();
+        final Replica replica = gatun.replicate(NAME, new Counter(), options);
         replica.initialize();
         return new ReplicaMember(() -> replica.submitAsync(COMMAND), () -> {
             replica.awaitReady();
             return replica.status().leader().orElseThrow().nodeId();
         });
+    }
+
+    private static Gatun embedded(final Path configuration) {
+        return GatunEngine.builder().configuration(configuration).start().connect();
     }
 
     /** Starts jgroups-raft with its bundled stack and default log. It does not sync that log by default. */
