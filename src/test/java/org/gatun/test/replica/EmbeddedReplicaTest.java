@@ -135,7 +135,7 @@ class EmbeddedReplicaTest {
         }
     }
 
-    private static int freePort() {
+    static int freePort() {
         try (DatagramSocket socket = new DatagramSocket()) {
             return socket.getLocalPort();
         } catch (final IOException e) {
@@ -143,7 +143,7 @@ class EmbeddedReplicaTest {
         }
     }
 
-    private static GatunEngine startEngine(final int port, final int self, final int nodes) {
+    static GatunEngine startEngine(final int port, final int self, final int nodes) {
         final GatunEngineBuilder builder = GatunEngine.builder().port(port).self(self);
         IntStream.rangeClosed(1, nodes).forEach(node -> builder.node(node, "127.0.0." + node));
         return builder.start();
