@@ -35,12 +35,13 @@ import org.gatun.test.engines.ProcessUsage;
 import org.gatun.test.hosts.SwitchPort;
 import org.gatun.test.hosts.TestPrerequisite;
 import org.gatun.test.pacemaker.PacemakerCluster;
+import org.gatun.test.replica.BoundedUsage;
 import org.gatun.test.replica.RegisterWorkload;
 
 /**
- * A long-lived {@link ChaosRing} of five engines at real-time priority, on two encrypted links, with pacemaker, a replica
- * and a probe on every node. It runs rounds of faults. After each, everything must recover, and what the clients have
- * recorded is checked and discarded. One node's engine and replica are never restarted, so that a leak accumulates.
+ * A long-lived {@link ChaosRing} of five engines at real-time priority, on two encrypted links, with pacemaker, a durable
+ * replica and a probe on every node. It runs rounds of faults. After each, everything must recover, and what the clients
+ * have recorded is checked and discarded. One node's engine and replica are never restarted, so that a leak accumulates.
  *
  * <p>Pacemaker runs without fencing, which would restart that node too. Only {@link #begin} is thread-safe.
  */
@@ -239,10 +240,11 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
         sample.put(Gauge.ENGINE_MALLOC, ProcessUsage.mallocInUse(engine) / 1024);
         sample.put(Gauge.ENGINE_RESIDENT, ProcessUsage.residentKib(engine));
         final long replica = replicas.pid(steadyNode);
-        sample.put(Gauge.REPLICA_DESCRIPTORS, (long) ProcessUsage.descriptors(replica));
-        sample.put(Gauge.REPLICA_THREADS, ProcessUsage.threads(replica));
+        final BoundedUsage bounded = replicas.boundedUsage(steadyNode);
+        sample.put(Gauge.REPLICA_DESCRIPTORS, ProcessUsage.descriptors(replica) - bounded.descriptors());
+        sample.put(Gauge.REPLICA_THREADS, ProcessUsage.threads(replica) - bounded.threads());
         sample.put(Gauge.REPLICA_HEAP, ProcessUsage.liveHeap(replica) / 1024);
-        sample.put(Gauge.REPLICA_MALLOC, ProcessUsage.mallocInUse(replica) / 1024);
+        sample.put(Gauge.REPLICA_MALLOC, (ProcessUsage.mallocInUse(replica) - bounded.mallocBytes()) / 1024);
         return sample;
     }
 

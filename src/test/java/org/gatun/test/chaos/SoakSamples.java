@@ -28,7 +28,10 @@ final class SoakSamples {
     private static final int WIDTH = 1000;
     private static final int PANEL_HEIGHT = 150;
 
-    /** What is measured. Resources are those of the engine and the replica that are never restarted. */
+    /**
+     * What is measured. Resources are those of the engine and the replica that are never restarted, without the replica's
+     * {@link org.gatun.test.replica.BoundedUsage}.
+     */
     enum Gauge {
         ENGINE_HEAP("engine heap, KiB", 256, 0),
         /** The pools of frames and fragments grow in steps of up to a megabyte, at the worst burst so far. */

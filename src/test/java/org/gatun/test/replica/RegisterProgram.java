@@ -25,13 +25,15 @@ import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
+import org.gatun.ReplicaOptions;
 import org.gatun.StateLostException;
 import org.gatun.StateMachine;
 
 /**
- * A replica of a versioned register, with threads that write and read it. The arguments are the history file and the
- * number of voters in the policy. Each call is recorded before it begins and after it ends, without buffering, so the
- * history survives SIGKILL. Each input line is a number and a command; the reply begins with that number.
+ * A replica of a versioned register, with threads that write and read it. The arguments are the history file, the
+ * number of voters in the policy and, for a durable replica, its directory. Each call is recorded before it begins and
+ * after it ends, without buffering, so the history survives SIGKILL. Each input line is a number and a command; the
+ * reply begins with that number.
  */
 final class RegisterProgram {
     static final String INITIAL_VALUE = "-";
@@ -80,18 +82,18 @@ final class RegisterProgram {
     private final Replica replica;
     private volatile boolean isRunning;
 
-    private RegisterProgram(final Path file, final int voters) throws IOException {
+    private RegisterProgram(final Path file, final ReplicaOptions options) throws IOException {
         name = file.getFileName().toString();
         history = new FileOutputStream(file.toFile(), true);
-        replica = Gatun.builder()
-                .timeout(COMMAND_TIMEOUT)
-                .connect()
-                .replicate("register", register, PartitionPolicy.majority(voters));
+        replica = Gatun.builder().timeout(COMMAND_TIMEOUT).connect().replicate("register", register, options);
     }
 
     public static void main(final String[] arguments) throws IOException, InterruptedException {
         System.setErr(System.out);
-        final RegisterProgram program = new RegisterProgram(Path.of(arguments[0]), Integer.parseInt(arguments[1]));
+        final ReplicaOptions options =
+                ReplicaOptions.defaults().withPolicy(PartitionPolicy.majority(Integer.parseInt(arguments[1])));
+        final RegisterProgram program = new RegisterProgram(
+                Path.of(arguments[0]), arguments.length > 2 ? options.withDirectory(Path.of(arguments[2])) : options);
         final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             final String[] words = line.split(" ");
@@ -132,6 +134,9 @@ final class RegisterProgram {
             }
             case "voters" -> {
                 return new TreeSet<>(replica.status().voters()).toString();
+            }
+            case "boundedUsage" -> {
+                return BoundedUsage.of(replica).format();
             }
             default -> throw new IllegalArgumentException("unknown command: " + words[1]);
         }

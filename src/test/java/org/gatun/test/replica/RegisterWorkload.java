@@ -18,12 +18,18 @@ import org.gatun.test.engines.JavaProgram;
 import org.gatun.test.engines.JavaPrograms;
 
 /**
- * A {@link RegisterProgram} on every node of a cluster, under a light load. The history is checked and discarded in
- * sections, so a run can last for any time. Thread-safe.
+ * A durable {@link RegisterProgram} on every node of a cluster, under a light load. The history is checked and discarded
+ * in sections, so a run can last for any time. Thread-safe.
  */
 public final class RegisterWorkload implements AutoCloseable {
     /** Each replica makes about 15 calls per second. */
     private static final String START = "start 400";
+
+    /**
+     * A replica keeps its latest log entries on the heap: up to 16 MiB, or 1/32 of the maximum heap size if that is less.
+     * This load fills 16 MiB in about 40 minutes, which looks like a leak, but 1 MiB in three.
+     */
+    private static final String MAX_HEAP = "-Xmx32m";
 
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(90);
 
@@ -58,7 +64,7 @@ public final class RegisterWorkload implements AutoCloseable {
         replicas.get(node).close();
     }
 
-    /** Replaces a killed replica with an empty one, which starts its calls without waiting for the state. */
+    /** Restarts a killed replica from its directory. It starts its calls without waiting for a majority. */
     public synchronized void restart(final int node) {
         kill(node);
         launch(node);
@@ -68,6 +74,11 @@ public final class RegisterWorkload implements AutoCloseable {
     /** Returns the process id of a node's replica. */
     public synchronized long pid(final int node) {
         return replicas.get(node).pid();
+    }
+
+    /** Returns the part of a replica's resources that grows slowly, but not without bound. */
+    public synchronized BoundedUsage boundedUsage(final int node) {
+        return BoundedUsage.parse(call(node, "boundedUsage"));
     }
 
     /** Returns the latencies of the writes of this section that have been acknowledged so far, in microseconds. */
@@ -133,12 +144,14 @@ public final class RegisterWorkload implements AutoCloseable {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        // In a session of its own, the replica competes less with the test's other processes for a CPU.
-        final List<String> command = new ArrayList<>(List.of("setsid"));
-        command.addAll(JavaPrograms.command(
+        final List<String> command = JavaPrograms.command(
                 RegisterProgram.class,
                 history.toString(),
-                Integer.toString(cluster.mix().size())));
+                Integer.toString(cluster.mix().size()),
+                history.resolveSibling("replica").toString());
+        command.add(1, MAX_HEAP);
+        // In a session of its own, the replica competes less with the test's other processes for a CPU.
+        command.addFirst("setsid");
         replicas.put(node, new JavaProgram(cluster.engine(node), RegisterProgram.class, command, this::diagnosis));
     }
 
