@@ -24,6 +24,8 @@ final class Snapshot implements AutoCloseable {
 
     private static final int HEAP_BYTES = 1024 * 1024;
     private static final int BUFFER_BYTES = 64 * 1024;
+    /** Without syncs, the kernel writes the whole file back at once, and a sync of the log waits behind it. */
+    private static final int BYTES_PER_SYNC = 4 * 1024 * 1024;
 
     private final CRC32C checksum = new CRC32C();
     /** Guards the position in the file, which all streams share. */
@@ -89,6 +91,9 @@ final class Snapshot implements AutoCloseable {
                 tail = openTemporaryFile(directory);
             }
             tail.write(bytes, offset + onHeap, count - onHeap);
+            if ((length + count) / BYTES_PER_SYNC > length / BYTES_PER_SYNC) {
+                tail.getFD().sync();
+            }
         }
         checksum.update(bytes, offset, count);
         length += count;
