@@ -320,7 +320,8 @@ final class DurableLogStore implements LogStore {
     private void endWrite(final Write write) {
         backlogBytes -= write.bytes;
         current = null;
-        if (!pending.actions.isEmpty()) {
+        // Even if nothing waits for the changes, because they count as backlog until they are written.
+        if (pending.isNeeded) {
             startWrite();
         }
         write.actions.forEach(Runnable::run);

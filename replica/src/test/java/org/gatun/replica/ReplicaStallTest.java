@@ -57,6 +57,20 @@ class ReplicaStallTest extends ScriptedGroupTest {
     }
 
     @Test
+    void shouldContinueAfterAllReplicasHaveWithdrawnForTheirDisks() {
+        maxBacklogBytes = 1500;
+        start(3, true);
+        tick(3);
+        group.running().forEach(process -> process.setHung(STORAGE, true));
+        IntStream.range(0, 12).forEach(_ -> submit(1));
+        tick(1);
+        assertEquals(Phase.CATCHING_UP, group.process(1).status().phase());
+        group.running().forEach(process -> process.setHung(STORAGE, false));
+        ticksToCommit(1);
+        assertComplete(1);
+    }
+
+    @Test
     void shouldNotAcknowledgeBeforeAMajorityHasSynced() {
         start(3, true);
         assertEquals(1, leader(1));
