@@ -49,6 +49,9 @@ final class TransferSource {
     private final long startTick;
     private Status status = Status.PREPARING;
     private String reason = "";
+    /** Whether the content takes no time to prepare, so that a delay means that the thread or the disk hangs. */
+    private boolean isOnHeap;
+
     private Snapshot content;
     private volatile boolean isOver;
 
@@ -87,6 +90,7 @@ final class TransferSource {
 
     private void prepareEntries(final LogPrefix theirs, final long maxBytes) {
         final LogPrefix base = context.log.base();
+        isOnHeap = theirs.index() >= base.index();
         final List<LogEntry> onHeap = context.log.entries(theirs.index(), endIndex);
         context.host.run(Worker.TRANSFER, () -> {
             try {
@@ -132,15 +136,15 @@ final class TransferSource {
         sendStatus();
     }
 
-    /** Replies with the chunk at an offset, or with the reason why there is none. */
+    /** Replies with the chunk at an offset, or with the reason why there is none. A source that hangs stays silent. */
     void onFetch(final long offset) {
         if (offset == DONE) {
             end();
-        } else if (content == null) {
-            sendStatus();
-        } else {
+        } else if (content != null) {
             final Snapshot source = content.retain();
             context.host.run(Worker.TRANSFER, () -> sendChunk(source, offset));
+        } else if (!isOnHeap || status != Status.PREPARING) {
+            sendStatus();
         }
     }
 

@@ -1,6 +1,8 @@
 package org.gatun.replica;
 
 import static org.gatun.replica.ReplicaHost.Worker.APPLIER;
+import static org.gatun.replica.ReplicaHost.Worker.STORAGE;
+import static org.gatun.replica.ReplicaHost.Worker.TRANSFER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.UncheckedIOException;
 import java.util.List;
 import org.gatun.ReplicaStatus.Phase;
+import org.gatun.replica.SimulatedGroup.Process;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -112,6 +115,22 @@ class CatchUpTest extends ScriptedGroupTest {
         group.hang(group.process(1));
         ticksToCommit(2);
         assertEquals(2, leader(2));
+    }
+
+    @Test
+    void shouldElectAgainIfTheDiskOfTheOnlySourceHangs() {
+        start(3, true);
+        final Process source = group.process(1);
+        source.submit(RecordingStateMachine.bytes(100));
+        group.runAlone(source);
+        group.partitionAtOnce(partitions());
+        source.setHung(TRANSFER, true);
+        group.hang(group.process(3));
+        stepAll();
+        assertEquals(1, leader(2));
+        source.setHung(STORAGE, true);
+        group.resume();
+        ticksToCommit(2);
     }
 
     @Test
