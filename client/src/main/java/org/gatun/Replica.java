@@ -192,9 +192,10 @@ public interface Replica extends AutoCloseable {
     /**
      * Replaces a lost state, and all its surviving copies, with a snapshot that the application has kept.
      *
-     * @param snapshot what {@link StateMachine#snapshot} wrote. It is read to its end, but not closed
+     * @param snapshot what {@link StateMachine#snapshot} wrote. It is read to its end, but not closed. This
+     *     replica's state machine restores it on trial first, and then its former state
      * @throws GatunException EXIST if the state is intact or another recovery came first, in which cases the snapshot
-     *     was not used; FAILED_OPERATION if it cannot be read or restored
+     *     was not used; FAILED_OPERATION if it cannot be read or restored, in which case nothing has changed
      */
     default void recoverFromSnapshot(final InputStream snapshot) {
         recoverFromSnapshot(snapshot, Duration.ofNanos(Long.MAX_VALUE));

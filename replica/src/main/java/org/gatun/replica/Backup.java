@@ -29,7 +29,8 @@ final class Backup {
         return () -> snapshot;
     }
 
-    private static Snapshot take(final Snapshot.Source source, final Path temporaryDirectory) {
+    /** Returns a snapshot, which the caller must close. */
+    static Snapshot take(final Snapshot.Source source, final Path temporaryDirectory) {
         try {
             return Snapshot.of(temporaryDirectory, source);
         } catch (final IOException e) {

@@ -148,16 +148,17 @@ final class Election {
                             : canContinue);
         }
 
-        VoterSet nextVoters(final VoterSet wanted) {
+        VoterSet nextVoters(final VoterSet wanted, final Map<Integer, Long> known) {
             final VoterSet voters = start.voters();
+            final Map<Integer, Long> directories = new TreeMap<>(known);
+            // Only a member itself knows that its directory may replace another.
+            directories.keySet().removeIf(node -> voters.directoryOf(node) != 0 && node != coordinator.nodeId());
+            directories.putAll(present());
             if (voters.isJoint() && wasActive) {
-                return voters.target().with(present());
+                return voters.target().with(directories);
             }
-            final Set<Integer> copies = directories((node, position) ->
-                            voters.directoryOf(node) == 0 ? hasThisState(position) : isHolder(node, position))
-                    .keySet();
-            return (wanted != null && voters.canChangeTo(wanted, copies) ? voters.jointWith(wanted) : voters)
-                    .with(present());
+            final boolean canChange = wanted != null && voters.canChangeTo(wanted, known.keySet());
+            return (canChange ? voters.jointWith(wanted) : voters).with(directories);
         }
     }
 
@@ -198,10 +199,11 @@ final class Election {
      * Decides the election by the table above.
      *
      * @param wanted the voters that the coordinator's application has asked for, or {@code null}
-     * @param waitsForAll whether a majority is not enough for an immediate decision
+     * @param known the directories, by node, that the coordinator wants to be recorded even if their promises are late:
+     *     those that have voted in its last epoch, or its own. With any, a majority is not enough for an immediate decision
      * @return the decision, or {@code null} if more positions are needed
      */
-    Decision decide(final VoterSet wanted, final boolean waitsForAll) {
+    Decision decide(final VoterSet wanted, final Map<Integer, Long> known) {
         if (positions.isEmpty()) {
             return null;
         }
@@ -217,12 +219,12 @@ final class Election {
         // state.
         final VoterSet voters = chosen.start.voters();
         final boolean isCertain = outcome == Outcome.CONTINUE
-                && !waitsForAll
+                && known.isEmpty()
                 && silentMembers().stream().allMatch(member -> voters.directoryOf(member.nodeId()) != 0);
         if (!isComplete && !isCertain) {
             return null;
         }
-        final VoterSet next = outcome == Outcome.CONTINUE ? chosen.nextVoters(wanted) : voters;
+        final VoterSet next = outcome == Outcome.CONTINUE ? chosen.nextVoters(wanted, known) : voters;
         return new Decision(outcome, chosen.start.with(next, chosen.start.votes()), chosen.leader);
     }
 

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,8 +25,8 @@ final class EpochState {
     private record Delivered(long index, long checksum, long lastOrdinal) {}
 
     final Epoch epoch;
-    /** The members that have voted, and so have the start of the epoch. */
-    final Set<Member> joined = new LinkedHashSet<>();
+    /** The members that have voted, and so have the start of the epoch, with their directories. */
+    final Map<Member, Long> joined = new LinkedHashMap<>();
 
     private final ReplicaContext context;
     private final LogPosition start;
@@ -94,8 +94,8 @@ final class EpochState {
         buffered.forEach(this::append);
         buffered.clear();
         bufferedBytes = 0;
-        sync();
         apply();
+        sync();
     }
 
     /** Multicasts a batch of this replica. */
@@ -118,8 +118,8 @@ final class EpochState {
         if (from.nodeId() != context.self.nodeId()) {
             submitters.add(from.nodeId());
         }
-        sync();
         commit(senderCommitted);
+        sync();
         if (isOwn) {
             context.submissions.onDelivered();
         }
@@ -210,7 +210,7 @@ final class EpochState {
     }
 
     private void count(final Member voter, final long directory, final long count) {
-        joined.add(voter);
+        joined.put(voter, directory);
         if (directory == start.voters().directoryOf(voter.nodeId())) {
             votes.merge(voter.nodeId(), count, Math::max);
         }
@@ -263,10 +263,10 @@ final class EpochState {
         }
     }
 
-    /** Returns the nodes that have the start of the epoch. */
-    Set<Integer> joinedNodes() {
-        final Set<Integer> nodes = new HashSet<>();
-        joined.forEach(member -> nodes.add(member.nodeId()));
+    /** Returns the directory of each node that has the start of the epoch. */
+    Map<Integer, Long> joinedNodes() {
+        final Map<Integer, Long> nodes = new HashMap<>();
+        joined.forEach((member, directory) -> nodes.put(member.nodeId(), directory));
         return nodes;
     }
 

@@ -438,8 +438,33 @@ final class GroupReplica implements Replica {
     public void recoverFromSnapshot(final InputStream snapshot, final Duration timeout) {
         final Deadline deadline = new Deadline(timeout);
         checkMayBlock();
-        try (Snapshot copy = snapshotOf(snapshot::transferTo)) {
-            recover(Outcome.RECOVER_FROM_SNAPSHOT, copy, deadline);
+        try (Snapshot raw = Backup.take(snapshot::transferTo, temporaryDirectory)) {
+            // The recovery overwrites all surviving copies, so it must not begin with a snapshot that is unusable.
+            final Throwable refusal = readLocal(() -> tryRestore(raw), timeout);
+            if (refusal != null) {
+                throw new GatunException("cannot restore the snapshot: " + refusal, CsError.FAILED_OPERATION, refusal);
+            }
+            try (Snapshot copy = snapshotOf(raw.open()::transferTo)) {
+                recover(Outcome.RECOVER_FROM_SNAPSHOT, copy, deadline);
+            }
+        }
+    }
+
+    /** A query. Restores a snapshot and then the former state, and returns what the first has thrown, or {@code null}. */
+    private Throwable tryRestore(final Snapshot candidate) {
+        try (Snapshot former = Backup.take(machine::snapshot, temporaryDirectory)) {
+            try {
+                machine.restore(candidate.open());
+                return null;
+            } catch (final Throwable e) {
+                return e;
+            } finally {
+                try {
+                    machine.restore(former.open());
+                } catch (final Throwable e) {
+                    update(() -> monitor.fail(e));
+                }
+            }
         }
     }
 

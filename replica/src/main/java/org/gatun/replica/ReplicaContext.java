@@ -183,6 +183,10 @@ final class ReplicaContext {
     void onActive() {
         wasActive = true;
         store.onHint();
+        if (!voters.replaced().isEmpty()) {
+            // A new directory counts in an election only if some member knows this, so the next vote must cover it.
+            store.onPositionChange();
+        }
     }
 
     /** Records a vote, by which a later election recognizes an outdated copy of the voter's directory. */

@@ -16,6 +16,7 @@ import static org.gatun.replica.ReplicaMessages.VOTE;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.gatun.Member;
 import org.gatun.StateLostException;
@@ -70,8 +71,8 @@ final class ReplicaCore {
     private Epoch proposed = Epoch.NONE;
     /** Number of elections in a row without a commit. Each extends the timeout, so that one succeeds on a slow network. */
     private int elections;
-    /** Whether the last decision has counted this node as a voter, but with another directory. */
-    private boolean isUnrecorded;
+    /** The directories that the next epoch which this replica begins should record; see {@link Election#decide}. */
+    private Map<Integer, Long> knownDirectories = Map.of();
 
     /** The pending choice of the application, or {@code null}. */
     private Recovery recovery;
@@ -185,8 +186,10 @@ final class ReplicaCore {
         }
         final boolean isDue = current.isJoint()
                 ? wantedVoters != null || decision.leader().equals(context.self)
-                : wantedVoters != null && current.canChangeTo(wantedVoters, epoch.joinedNodes());
+                : wantedVoters != null
+                        && current.canChangeTo(wantedVoters, epoch.joinedNodes().keySet());
         if (isDue && proposed.number() <= epoch.epoch.number()) {
+            knownDirectories = current.isJoint() ? Map.of() : epoch.joinedNodes();
             startElection();
         }
     }
@@ -229,6 +232,7 @@ final class ReplicaCore {
     private void leaveView(final ReplicaState next) {
         leaveEpoch(state == ReplicaState.WITHDRAWN ? state : next);
         members = List.of();
+        knownDirectories = Map.of();
         election = null;
         proposed = Epoch.NONE;
     }
@@ -403,7 +407,7 @@ final class ReplicaCore {
         if (election.isRestarted || election.announced != null && election.announced.beginsEpoch()) {
             return;
         }
-        Decision next = election.decide(wantedVoters, wantedVoters != null || isUnrecorded);
+        Decision next = election.decide(wantedVoters, knownDirectories);
         if (next != null && next.outcome() == Outcome.STATE_LOST && recovery != null) {
             final Decision recovered = election.newState(recovery.outcome(), recovery.stateId());
             if (recovered == null) {
@@ -431,6 +435,7 @@ final class ReplicaCore {
         transfers = new Transfers(context, election.epoch, next.start(), this::sources, this::onTransfer);
         if (next.outcome().beginsEpoch()) {
             epoch = new EpochState(context, election.epoch, next.start(), this::onReady);
+            knownDirectories = Map.of();
         }
         loss = next.outcome() == Outcome.STATE_LOST
                 ? new StateLostException(election.describe(next), next.start().hasState())
@@ -459,14 +464,14 @@ final class ReplicaCore {
             throw refusal.failure();
         }
         final long recorded = start.voters().directoryOf(context.self.nodeId());
-        isUnrecorded = epoch != null && recorded != 0 && recorded != own.directory();
-        if (isUnrecorded) {
+        if (epoch != null && recorded != 0 && recorded != own.directory()) {
             if (election.positions.values().stream().anyMatch(other -> other.directory() == recorded)) {
                 throw Refusal.DUPLICATE.failure();
             }
             // Its promise came too late for the decision, so its votes would not count.
+            knownDirectories = Map.of(context.self.nodeId(), own.directory());
             startElection();
-        } else if (decision.needsTransfer(context.self, own)) {
+        } else if (decision.needsTransfer(context.self, epoch == null ? context.position() : own)) {
             enter(ReplicaState.CATCHING_UP);
             transfers.tryNextSource();
         } else {
@@ -487,7 +492,8 @@ final class ReplicaCore {
     }
 
     private Stream<Member> sources() {
-        return Stream.concat(Stream.of(decision.leader()), epoch == null ? Stream.empty() : epoch.joined.stream());
+        return Stream.concat(
+                Stream.of(decision.leader()), epoch == null ? Stream.empty() : epoch.joined.keySet().stream());
     }
 
     private void onTransfer(final Snapshot content, final LogTail tail) {

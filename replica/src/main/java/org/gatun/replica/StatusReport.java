@@ -77,7 +77,7 @@ record StatusReport(
     /** Describes what a change of the voters is waiting for. */
     String describeDelay(final VoterSet wanted) {
         final Set<Integer> missing = wanted.all();
-        missing.removeAll(state == ReplicaState.READY ? epoch.joinedNodes() : wanted.all());
+        missing.removeAll(state == ReplicaState.READY ? epoch.joinedNodes().keySet() : wanted.all());
         return missing.isEmpty() ? describeDelay() : "no replica has the state on nodes " + missing;
     }
 

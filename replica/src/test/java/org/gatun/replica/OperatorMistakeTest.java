@@ -92,6 +92,19 @@ class OperatorMistakeTest extends ScriptedGroupTest {
     }
 
     @Test
+    void shouldCountANewDirectoryAfterACrashOnceItsReplicaWasReady() {
+        start(3, true);
+        swap(3, new SimulatedDisk(), true);
+        separate();
+        final SubmittedCommand ready = group.process(3).submit(null);
+        stepAll();
+        assertNotNull(ready.response);
+        group.kill(2);
+        restart(1, 3);
+        ticksToCommit(1);
+    }
+
+    @Test
     void shouldRefuseAFormerDirectoryThatComesBack() {
         start(3, true);
         final SimulatedDisk former = swap(2, new SimulatedDisk(), true);

@@ -73,7 +73,11 @@ class ReplicaMutationTest {
                         "store.sync(whenStable);",
                         "whenStable.run();",
                         "ReplicaStallTest#shouldNotElectBeforeAMajorityHasSyncedItsPromises"),
-                mutant("ReplicaCore", "own.promised() >= election.epoch.number()", "false", "ReplicaStallTest#shouldNotJoinAnEpochAfterPromisingALaterOne"),
+                mutant(
+                        "ReplicaCore",
+                        "own.promised() >= election.epoch.number()",
+                        "false",
+                        "ReplicaStallTest#shouldNotJoinAnEpochAfterPromisingALaterOne"),
                 mutant("ReplicatedLog", "store.truncateAfter(committed.index());", "", durable, 3),
                 mutant(
                         "DurableLogStore",

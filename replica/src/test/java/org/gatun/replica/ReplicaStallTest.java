@@ -70,6 +70,23 @@ class ReplicaStallTest extends ScriptedGroupTest {
         assertComplete(1);
     }
 
+    /** Each write takes half of the stall bound, which is longer than an election waits for a promise. */
+    @Test
+    void shouldRecordANewDirectoryOnASlowDisk() {
+        start(3, true);
+        group.kill(3);
+        group.replaceDisk(3, new SimulatedDisk());
+        group.startReplacement(3);
+        final Process slow = group.process(3);
+        group.afterDelivery(_ -> slow.setHung(STORAGE, true));
+        separate();
+        for (int i = 0; i < 100; i++) {
+            tick(ReplicaCore.TICKS_PER_STALL_BOUND / 2);
+            slow.setHung(STORAGE, false);
+        }
+        assertEquals(Phase.READY, slow.status().phase(), "elections=" + slow.core.context.promised());
+    }
+
     @Test
     void shouldNotAcknowledgeBeforeAMajorityHasSynced() {
         start(3, true);

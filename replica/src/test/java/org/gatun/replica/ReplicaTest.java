@@ -93,7 +93,9 @@ class ReplicaTest {
         @Override
         public void restore(final InputStream in) throws IOException {
             text.setLength(0);
-            text.append(new String(in.readAllBytes(), UTF_8));
+            if (text.append(new String(in.readAllBytes(), UTF_8)).length() < INITIAL_LENGTH) {
+                throw new IOException("too short");
+            }
         }
 
         private String tail() {
@@ -618,6 +620,16 @@ class ReplicaTest {
         final byte[] saved = ("x".repeat(INITIAL_LENGTH) + "saved ").getBytes(UTF_8);
         replicas.get(1).recoverFromSnapshot(new ByteArrayInputStream(saved));
         assertEquals("saved b", replicas.getFirst().submit("b"));
+    }
+
+    @Test
+    void shouldKeepTheSurvivorIfTheSnapshotOfARecoveryCannotBeRestored() {
+        final Replica survivor = replicasWithLostState().getFirst();
+        final GatunException failure = assertThrows(
+                GatunException.class, () -> survivor.recoverFromSnapshot(new ByteArrayInputStream(new byte[3])));
+        assertEquals("too short", failure.getCause().getMessage());
+        survivor.recoverFromSurvivor();
+        assertEquals("aaab", survivor.submit("b"));
     }
 
     @Test

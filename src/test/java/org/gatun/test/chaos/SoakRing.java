@@ -39,9 +39,10 @@ import org.gatun.test.replica.BoundedUsage;
 import org.gatun.test.replica.RegisterWorkload;
 
 /**
- * A long-lived {@link ChaosRing} of five engines at real-time priority, on two encrypted links, with pacemaker, a durable
- * replica and a probe on every node. It runs rounds of faults. After each, everything must recover, and what the clients
- * have recorded is checked and discarded. One node's engine and replica are never restarted, so that a leak accumulates.
+ * A long-lived {@link ChaosRing} of five engines at real-time priority, on two encrypted links, with pacemaker, a
+ * durable replica and a probe on every node. It runs rounds of faults. After each, everything must recover, and what
+ * the clients have recorded is checked and discarded. One node's engine and replica are never restarted, so that a leak
+ * accumulates.
  *
  * <p>Pacemaker runs without fencing, which would restart that node too. Only {@link #begin} is thread-safe.
  */

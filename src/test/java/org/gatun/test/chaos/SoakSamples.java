@@ -29,8 +29,8 @@ final class SoakSamples {
     private static final int PANEL_HEIGHT = 150;
 
     /**
-     * What is measured. Resources are those of the engine and the replica that are never restarted, without the replica's
-     * {@link org.gatun.test.replica.BoundedUsage}.
+     * What is measured. Resources are those of the engine and the replica that are never restarted, without the
+     * replica's {@link org.gatun.test.replica.BoundedUsage}.
      */
     enum Gauge {
         ENGINE_HEAP("engine heap, KiB", 256, 0),

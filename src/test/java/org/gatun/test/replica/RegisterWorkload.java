@@ -18,16 +18,16 @@ import org.gatun.test.engines.JavaProgram;
 import org.gatun.test.engines.JavaPrograms;
 
 /**
- * A durable {@link RegisterProgram} on every node of a cluster, under a light load. The history is checked and discarded
- * in sections, so a run can last for any time. Thread-safe.
+ * A durable {@link RegisterProgram} on every node of a cluster, under a light load. The history is checked and
+ * discarded in sections, so a run can last for any time. Thread-safe.
  */
 public final class RegisterWorkload implements AutoCloseable {
     /** Each replica makes about 15 calls per second. */
     private static final String START = "start 400";
 
     /**
-     * A replica keeps its latest log entries on the heap: up to 16 MiB, or 1/32 of the maximum heap size if that is less.
-     * This load fills 16 MiB in about 40 minutes, which looks like a leak, but 1 MiB in three.
+     * A replica keeps its latest log entries on the heap: up to 16 MiB, or 1/32 of the maximum heap size if that is
+     * less. This load fills 16 MiB in about 40 minutes, which looks like a leak, but 1 MiB in three.
      */
     private static final String MAX_HEAP = "-Xmx32m";
 
