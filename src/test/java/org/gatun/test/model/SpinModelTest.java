@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Verifies each model exhaustively, and checks that Spin finds each known bug when it is switched on. */
-@Tag("interop")
+@Tag("full")
 @Tag("busy")
 final class SpinModelTest {
     @TempDir
@@ -46,7 +46,6 @@ final class SpinModelTest {
         assertVerified(verify(model, switches, "-O0"));
     }
 
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({
         "reservation, -DN=4 -DMAX=2 -DRECOVERY",
@@ -112,7 +111,6 @@ final class SpinModelTest {
                 report);
     }
 
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({
         "replica,     -DBUG_NO_MARKER",
