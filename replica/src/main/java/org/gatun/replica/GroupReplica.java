@@ -555,7 +555,7 @@ final class GroupReplica implements Replica {
         List<SubmittedCommand> pending = List.of();
         synchronized (monitor) {
             if (monitor.close()) {
-                core.submissions.rejectUpTo(Long.MAX_VALUE, monitor.reason());
+                core.submissions.rejectAll(monitor.reason());
                 pending = core.submissions.drainCompleted();
                 core.close();
                 initialState.close();

@@ -197,14 +197,20 @@ final class SubmissionTracker {
         }
     }
 
-    /** Fails the pending submissions up to and including the given ordinal. */
+    /** Fails the submissions that wait for a commit, up to and including the given ordinal. */
     void rejectUpTo(final long ordinal, final GatunException reason) {
-        for (final Deque<SubmittedCommand> queue : pending) {
-            while (!queue.isEmpty() && queue.getFirst().ordinal <= ordinal) {
-                final SubmittedCommand submission = queue.removeFirst();
-                submission.failure = submission.isRefused ? submission.failure : reason;
-                finish(submission);
-            }
+        List.of(sent, reads, unsent).forEach(queue -> reject(queue, ordinal, reason));
+    }
+
+    void rejectAll(final GatunException reason) {
+        pending.forEach(queue -> reject(queue, Long.MAX_VALUE, reason));
+    }
+
+    private void reject(final Deque<SubmittedCommand> queue, final long ordinal, final GatunException reason) {
+        while (!queue.isEmpty() && queue.getFirst().ordinal <= ordinal) {
+            final SubmittedCommand submission = queue.removeFirst();
+            submission.failure = submission.isRefused ? submission.failure : reason;
+            finish(submission);
         }
     }
 

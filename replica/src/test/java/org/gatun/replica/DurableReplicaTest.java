@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,6 +30,7 @@ import org.gatun.ReplicaOptions;
 import org.gatun.ipc.api.CsError;
 import org.gatun.session.MemoryCluster;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -113,6 +116,28 @@ class DurableReplicaTest {
         commitAndStop(70, 512 * 1024);
         replicate(2);
         assertLog(1, 70);
+    }
+
+    /** The bound of {@code docs/LIBRARY.md} for a small state, with commands of five times that size. */
+    @Test
+    @Tag("full")
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void shouldBoundTheSizeOfTheDirectory() {
+        final Replica replica = sessions.getFirst()
+                .replicate(
+                        "log",
+                        new RecordingStateMachine(),
+                        options(directory(1)).withPolicy(PartitionPolicy.majority(1)));
+        replica.initialize();
+        final byte[] command = new byte[512 * 1024];
+        new SplittableRandom(1).nextBytes(command);
+        for (int i = 0; i < 2000; i++) {
+            replica.submit(command);
+            final long bytes = Stream.of(directory(1).toFile().listFiles())
+                    .mapToLong(File::length)
+                    .sum();
+            assertTrue(bytes < 200 << 20, "bytes=" + bytes + ", commands=" + i);
+        }
     }
 
     @Test

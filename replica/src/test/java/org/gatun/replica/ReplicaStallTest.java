@@ -298,6 +298,19 @@ class ReplicaStallTest extends ScriptedGroupTest {
     }
 
     @Test
+    void shouldAnswerALocalReadWhileTheStateIsLost() {
+        start(3, false);
+        final Process survivor = group.process(1);
+        survivor.setHung(APPLIER, true);
+        final SubmittedCommand read = survivor.core.readLocally(new SubmittedCommand(null, survivor.machine::log));
+        restart(2, 3);
+        assertNotNull(submit(1).failure);
+        survivor.setHung(APPLIER, false);
+        stepAll();
+        assertEquals(List.of(1L), read.queryResult);
+    }
+
+    @Test
     void shouldVoteWhileASnapshotIsBeingStored() {
         start(3, true);
         separate(3);
