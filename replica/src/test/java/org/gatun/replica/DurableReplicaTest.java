@@ -233,8 +233,12 @@ class DurableReplicaTest {
         commitAndStop(2, Long.BYTES);
         final RecordingStateMachine failing = new RecordingStateMachine();
         failing.fatal = 2;
-        final GatunException failure =
-                assertThrows(GatunException.class, () -> replicate(1, "log", directory(1), failing));
+        // The directory need not know that its last command is committed, so a majority must run.
+        final Replica two = replicate(2);
+        final Executable start =
+                () -> replicate(1, "log", directory(1), failing).awaitReady();
+        final GatunException failure = assertThrows(GatunException.class, start);
+        two.close();
         final Matcher index =
                 Pattern.compile("StackOverflowError.* at log index (\\d+)").matcher(failure.getMessage());
         assertTrue(index.find(), failure::getMessage);
