@@ -44,6 +44,14 @@ final class CpgCalls extends ApiDriverLibrary<Cpg> {
             handle(command).shortenTimeout(2000);
             printResult(CsError.OK);
         });
+        // Only Gatun has datagrams. Either engine must answer the request, and the client must refuse this one itself.
+        calls.put("cpg_oversized_datagram", command -> {
+            final CsError enabled = handle(command).enableDatagrams();
+            final int length = CpgMessages.DATAGRAM_MAX + 1;
+            final CsError sent = handle(command).sendDatagram(2, MemorySegment.ofArray(new byte[length]), 0, length);
+            final boolean isRefused = sent == (enabled == CsError.OK ? CsError.TOO_BIG : enabled);
+            printResult("refused=" + isRefused);
+        });
         calls.put("cpg_max_atomic_msgsize_get", command -> printResult("size=" + Cpg.atomicMessageMax()));
         calls.put("cpg_dispatch", command -> dispatch(handle(command)::dispatch, command.integer(2)));
         calls.put("cpg_wait", command -> await(handle(command)::dispatch, command.integer(2)));
