@@ -3,7 +3,7 @@
  * directory that is empty at first. Such a node may run on either directory at any time.
  *
  * The start of each epoch records one directory for each voter, and only its promises and votes count. An election
- * uses the record of the best reported log. It may replace a directory if the other counted promises intersect every
+ * uses the record of the best reported log. It may replace a directory if the other counted promises are a
  * majority, and then marks that voter. An epoch is active once the unmarked voters that have stored its start intersect
  * every majority. Later epochs inherit a mark, and the voter's promise does not count, until a replica reports that
  * the epoch of the best log was active.
@@ -18,10 +18,8 @@
  * -DBUG_DIRECTORY_IGNORED       promises and votes count by node id
  * -DBUG_MARKED_PROMISE_COUNTS   an election counts the promise of a marked voter
  * -DBUG_MARK_NOT_INHERITED      a mark lasts for one epoch
- *
- * With an even N, two disjoint halves each intersect every majority, and can each replace a directory of the other
- * half. -DN=4 -DREPLACEABLE=2 therefore loses the command, unless -DMAJORITY_ACTIVATES requires a majority of unmarked
- * voters for the activation.
+ * -DBUG_HALF_REPLACES           half of the promises suffice. With an even N, two disjoint halves can then each replace
+ *                               a directory of the other. Replicas in memory use this rule, because they do not return
  */
 #ifndef N
 #define N 3
@@ -52,10 +50,13 @@
 #else
 #define PROMISES (reporters & ~UNRECORDED & ~start.marked)
 #endif
-#if defined(BUG_ANY_MAJORITY_ACTIVATES)
+#ifdef BUG_HALF_REPLACES
+#define MAY_REPLACE INTERSECTS_MAJORITIES(PROMISES)
+#else
+#define MAY_REPLACE IS_MAJORITY(PROMISES)
+#endif
+#ifdef BUG_ANY_MAJORITY_ACTIVATES
 #define IS_ACTIVE IS_MAJORITY(stored)
-#elif defined(MAJORITY_ACTIVATES)
-#define IS_ACTIVE IS_MAJORITY(stored & ~start.marked)
 #else
 #define IS_ACTIVE INTERSECTS_MAJORITIES(stored & ~start.marked)
 #endif
@@ -96,7 +97,7 @@ inline elect() {
     start.marked = (start.wasActive -> 0 : start.marked);
     if
     :: start.epoch > 0 && IS_MAJORITY(PROMISES) -> replaced = 0
-    :: start.epoch > 0 && UNRECORDED && INTERSECTS_MAJORITIES(PROMISES) ->
+    :: start.epoch > 0 && UNRECORDED && MAY_REPLACE ->
         if :: replaced = UNRECORDED :: UNRECORDED & 1 -> replaced = 1 :: UNRECORDED & 2 -> replaced = 2 fi
     :: else -> goto done
     fi;

@@ -25,7 +25,7 @@ import org.gatun.replica.Decision.Outcome;
  *  another state has a claim too                                  CONFLICT
  *  the holders are a majority                                     CONTINUE
  *  a voter is absent                                              NO_QUORUM
- *  every majority includes a holder                               CONTINUE
+ *  half are holders, and the others' states were in memory        CONTINUE
  *  any other                                                      STATE_LOST
  * </pre>
  *
@@ -137,7 +137,14 @@ final class Election {
             if (!present().keySet().containsAll(start.voters().all())) {
                 return Outcome.NO_QUORUM;
             }
-            return start.voters().intersectsEveryQuorum(holders()) ? Outcome.CONTINUE : Outcome.STATE_LOST;
+            // A directory may return, and its half could then replace this one in the same way.
+            final Set<Integer> others = start.voters().all();
+            others.removeAll(holders());
+            final boolean mayReturn =
+                    others.stream().anyMatch(node -> start.voters().directoryOf(node) > 0);
+            return start.voters().intersectsEveryQuorum(holders()) && !mayReturn
+                    ? Outcome.CONTINUE
+                    : Outcome.STATE_LOST;
         }
 
         boolean hasClaimAgainst(final Candidate chosen) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.replica.ReplicaHost.Worker;
 import org.gatun.replica.SimulatedGroup.Process;
@@ -62,6 +63,28 @@ class OperatorMistakeTest extends ScriptedGroupTest {
         group.start(1);
         stepAll();
         assertEquals(21, group.process(1).machine.log().size(), "the foreign directory is unchanged");
+    }
+
+    /** The former directories could return and replace these in turn, without the commands in between. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void shouldNotLetHalfOfTheVotersReplaceTheDirectoriesOfTheOthers(final int voters) {
+        start(voters, true);
+        IntStream.rangeClosed(voters / 2 + 1, voters).forEach(group::kill);
+        IntStream.rangeClosed(voters / 2 + 1, voters).forEach(node -> {
+            group.replaceDisk(node, new SimulatedDisk());
+            group.startReplacement(node);
+        });
+        separate();
+        final SubmittedCommand submitted = submit(1);
+        tick(100);
+        assertNull(submitted.response);
+        assertEquals(Phase.STATE_LOST, group.process(1).status().phase());
+        group.process(1).recover(null);
+        tick(MAX_TICKS);
+        lastCommand--;
+        ticksToCommit(voters);
+        assertComplete(voters);
     }
 
     @Test

@@ -57,7 +57,7 @@ final class SpinModelTest {
         "replica,     ''",
         "replacement, -DN=3",
         "replacement, -DN=4 -DEPOCHS=4",
-        "replacement, -DN=4 -DEPOCHS=3 -DREPLACEABLE=2 -DMAJORITY_ACTIVATES"
+        "replacement, -DN=4 -DEPOCHS=3 -DREPLACEABLE=2"
     })
     void shouldFindNoErrorInLargerModel(final String model, final String switches) {
         assertVerified(verify(model, switches, "-O1"));
@@ -121,7 +121,7 @@ final class SpinModelTest {
         "replacement, -DBUG_DIRECTORY_IGNORED",
         "replacement, -DBUG_MARKED_PROMISE_COUNTS",
         "replacement, -DBUG_MARK_NOT_INHERITED",
-        "replacement, -DN=4 -DEPOCHS=3 -DREPLACEABLE=2"
+        "replacement, -DN=4 -DEPOCHS=3 -DREPLACEABLE=2 -DBUG_HALF_REPLACES"
     })
     void shouldFindLostCommandForKnownReplicaBug(final String model, final String switches) {
         shouldFindCounterexampleForKnownBug(model, switches, model.equals("replica") ? "committed" : "isCommitted");
