@@ -5,8 +5,15 @@ package org.gatun;
  *
  * @param nodeId the id of its node, unsigned
  * @param pid the process id that it supplied when joining
+ * @param incarnation a random number that distinguishes this membership from all others with the same ids, or 0 if it
+ *     is unknown
  */
-public record Member(int nodeId, int pid) implements Comparable<Member> {
+public record Member(int nodeId, int pid, long incarnation) implements Comparable<Member> {
+    /** Creates a member whose incarnation is unknown. */
+    public Member(final int nodeId, final int pid) {
+        this(nodeId, pid, 0);
+    }
+
     /** Compares by node id and then by process id, which gives the same order on all nodes. */
     @Override
     public int compareTo(final Member other) {
