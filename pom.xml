@@ -36,6 +36,7 @@
     <module>replica</module>
     <module>embedded</module>
     <module>testkit</module>
+    <module>coordination</module>
     <module>examples</module>
     <module>tools</module>
     <module>bench</module>

@@ -60,12 +60,12 @@ build_sim() {
 # The benchmarks use the system test kit, so test classes are compiled but not run.
 build_bench() {
   build_if_stale "$root/bench/target/.built" bench '-DskipTests package' \
-    "$root"/{native-bindings,ipc-shm,sim,engine,client,replica,embedded,testkit,examples,tools,bench}/{pom.xml,src} "$root/src/test"
+    "$root"/{native-bindings,ipc-shm,sim,engine,client,replica,embedded,testkit,coordination,examples,tools,bench}/{pom.xml,src} "$root/src/test"
 }
 # Builds the system test classes and their class path.
 build_tests() {
   build_if_stale "$root/src/test/target/.built" src/test test-compile \
-    "$root"/{native-bindings,ipc-shm,sim,engine,client,replica,embedded,testkit,examples,tools}/{pom.xml,src/main} "$root/src/test"
+    "$root"/{native-bindings,ipc-shm,sim,engine,client,replica,embedded,testkit,coordination,examples,tools}/{pom.xml,src/main} "$root/src/test"
 }
 # run_test_class CLASS ARGUMENT…: execs the class. Call build_tests first. Honours JVM_OPTIONS.
 run_test_class() {

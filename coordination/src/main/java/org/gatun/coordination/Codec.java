@@ -1,0 +1,43 @@
+package org.gatun.coordination;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Converts values to bytes and back. An implementation must be thread-safe, and must decode what the other running
+ * releases of the application encode.
+ *
+ * @param <T> the type of the values
+ */
+public interface Codec<T> {
+    /**
+     * Returns the value in a new array.
+     *
+     * @throws IOException if the value cannot be encoded
+     */
+    byte[] encode(T value) throws IOException;
+
+    /**
+     * Returns the value that the bytes represent.
+     *
+     * @throws IOException if they represent none
+     */
+    T decode(byte[] bytes) throws IOException;
+
+    /** Returns a codec for strings in UTF-8. */
+    static Codec<String> utf8() {
+        return new Codec<>() {
+            @Override
+            public byte[] encode(final String value) {
+                return value.getBytes(UTF_8);
+            }
+
+            @Override
+            public String decode(final byte[] bytes) throws IOException {
+                return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            }
+        };
+    }
+}

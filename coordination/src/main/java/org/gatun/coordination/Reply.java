@@ -1,0 +1,72 @@
+package org.gatun.coordination;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.List;
+import org.gatun.GatunException;
+import org.gatun.StateLostException;
+import org.gatun.ipc.api.CsError;
+
+/**
+ * The outcome of a {@link Request}.
+ *
+ * @param message the description of a failure
+ * @param number for a read, the store's revision; for an addition, the sum; for another write, its revision, or 0 if it
+ *     has changed nothing
+ */
+record Reply(Status status, String message, long number, List<Entry> entries) {
+    /** The kinds of outcome. Their ordinals are stored and sent. */
+    enum Status {
+        OK,
+        FAILED,
+        SESSION_ENDED,
+        REVISION_UNAVAILABLE,
+        STATE_LOST,
+        STATE_LOST_WITH_SURVIVOR
+    }
+
+    static Reply of(final long number, final List<Entry> entries) {
+        return new Reply(Status.OK, "", number, entries);
+    }
+
+    static Reply failure(final Status status, final String message) {
+        return new Reply(status, message, 0, List.of());
+    }
+
+    /** Returns the reply for a failed call of the replica. */
+    static Reply failure(final GatunException e) {
+        final Status lost = e instanceof final StateLostException loss && loss.hasSurvivor()
+                ? Status.STATE_LOST_WITH_SURVIVOR
+                : Status.STATE_LOST;
+        return failure(e instanceof StateLostException ? lost : Status.FAILED, descriptionOf(e));
+    }
+
+    /** Returns the message without the error code, which a new exception appends again. */
+    static String descriptionOf(final GatunException e) {
+        return String.valueOf(e.getMessage()).replaceFirst(": CS_ERR_\\w+ \\(error=\\d+\\)$", "");
+    }
+
+    /** Returns the exception for a status other than OK. */
+    GatunException exception() {
+        return switch (status) {
+            case SESSION_ENDED -> new SessionEndedException(message);
+            case REVISION_UNAVAILABLE -> new RevisionUnavailableException(message);
+            case STATE_LOST -> new StateLostException(message, false);
+            case STATE_LOST_WITH_SURVIVOR -> new StateLostException(message, true);
+            case OK, FAILED -> new GatunException(message, CsError.FAILED_OPERATION);
+        };
+    }
+
+    void write(final DataOutputStream out) throws IOException {
+        out.writeByte(status.ordinal());
+        out.writeUTF(message);
+        out.writeLong(number);
+        Wire.writeList(out, entries, Entry::write);
+    }
+
+    static Reply read(final DataInputStream in) throws IOException {
+        return new Reply(
+                Wire.readEnum(in, Status.values()), in.readUTF(), in.readLong(), Wire.readList(in, Entry::read));
+    }
+}

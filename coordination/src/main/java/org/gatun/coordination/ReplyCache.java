@@ -1,0 +1,61 @@
+package org.gatun.coordination;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.gatun.coordination.Reply.Status;
+
+/**
+ * Applies the writes of each client at most once, and in the order of their numbers. A replica does the same for its own
+ * commands, but a client outlives the replica that serves it. This is part of the replicated state. Not thread-safe.
+ */
+final class ReplyCache {
+    /** The number of clients that are tracked. Each that has exited leaves its last replies. */
+    private static final int MAX_CLIENTS = 10_000;
+
+    /** The replies by client and number, the least recently active client first. A client's last reply is kept. */
+    private final SequencedMap<Long, TreeMap<Long, Reply>> clients = new LinkedHashMap<>();
+
+    Reply apply(final Call call, final Supplier<Reply> write) {
+        final TreeMap<Long, Reply> replies = clients.computeIfAbsent(call.client(), id -> new TreeMap<>());
+        if (!replies.isEmpty() && call.number() <= replies.lastKey()) {
+            return replies.getOrDefault(
+                    call.number(),
+                    Reply.failure(Status.FAILED, "a later write of this process has overtaken this one"));
+        }
+        replies.headMap(call.firstPending()).clear();
+        final Reply reply = write.get();
+        replies.put(call.number(), reply);
+        clients.putLast(call.client(), replies);
+        if (clients.size() > MAX_CLIENTS) {
+            clients.pollFirstEntry();
+        }
+        return reply;
+    }
+
+    void write(final DataOutputStream out) throws IOException {
+        Wire.writeList(out, clients.entrySet(), (client, data) -> {
+            data.writeLong(client.getKey());
+            Wire.writeList(data, client.getValue().entrySet(), (reply, same) -> {
+                same.writeLong(reply.getKey());
+                reply.getValue().write(same);
+            });
+        });
+    }
+
+    static ReplyCache read(final DataInputStream in) throws IOException {
+        final ReplyCache cache = new ReplyCache();
+        for (int i = in.readInt(); i > 0; i--) {
+            final TreeMap<Long, Reply> replies = new TreeMap<>();
+            cache.clients.put(in.readLong(), replies);
+            for (int j = in.readInt(); j > 0; j--) {
+                replies.put(in.readLong(), Reply.read(in));
+            }
+        }
+        return cache;
+    }
+}

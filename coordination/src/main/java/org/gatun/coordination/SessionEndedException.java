@@ -1,0 +1,13 @@
+package org.gatun.coordination;
+
+import org.gatun.GatunException;
+import org.gatun.ipc.api.CsError;
+
+/** Thrown for a write whose {@link StoreSession} has ended. The error code is CONTEXT_NOT_FOUND. */
+public final class SessionEndedException extends GatunException {
+    private static final long serialVersionUID = 1L;
+
+    SessionEndedException(final String message) {
+        super(message, CsError.CONTEXT_NOT_FOUND);
+    }
+}

@@ -1,0 +1,372 @@
+package org.gatun.coordination;
+
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.gatun.Gatun;
+import org.gatun.GatunException;
+import org.gatun.Group;
+import org.gatun.GroupListener;
+import org.gatun.Member;
+import org.gatun.Replica;
+import org.gatun.View;
+import org.gatun.coordination.Reply.Status;
+import org.gatun.coordination.Request.Op;
+import org.gatun.ipc.api.CsError;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One process's access to a store. All such processes join one group. On each node the oldest is the {@linkplain
+ * StoreHost host}, and the others send it their calls as {@linkplain Message messages}. Thread-safe: the fields that are
+ * neither volatile nor concurrent are confined to the worker.
+ */
+final class StoreClient implements GroupListener {
+    private static final Duration TICK = Duration.ofMillis(100);
+    /** How long the host may take to rejoin a restarted engine, before another process takes its place. */
+    private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Set<CsError> RETRIABLE_ERRORS = Set.of(CsError.LIBRARY, CsError.TRY_AGAIN, CsError.TIMEOUT);
+
+    private record Pending(Request request, CompletableFuture<Reply> reply) {}
+
+    private record CallId(long client, long number) {}
+
+    final String name;
+    final SessionMonitor sessions;
+    /** Completes when this process has first started the replica, or has left that to another. */
+    final CompletableFuture<Boolean> started = new CompletableFuture<>();
+
+    private final SecureRandom random = new SecureRandom();
+    private final long id = random.nextLong();
+    private final Function<Runnable, StoreHost> hostFactory;
+    private final ScheduledThreadPoolExecutor worker = new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().name("gatun-store").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
+    private final AtomicReference<@Nullable GatunException> closeReason = new AtomicReference<>();
+    /** The results that closing must fail. */
+    private final Set<CompletableFuture<?>> results = ConcurrentHashMap.newKeySet();
+
+    private final Map<Long, Pending> pending = new TreeMap<>();
+    private final NavigableSet<Long> pendingWrites = new TreeSet<>();
+    /** The calls of other processes on the current connection. */
+    private final Map<CallId, CompletableFuture<Reply>> served = new HashMap<>();
+    /** The other processes of this node that are the host, or come before this one. */
+    private final Set<Member> predecessors = new HashSet<>();
+
+    private volatile @Nullable Group group;
+    private volatile @Nullable Thread listenerThread;
+    private volatile @Nullable StoreHost host;
+    private boolean isHostReady;
+    /** The connection that this node's host has last offered, or 0. */
+    private long connection;
+
+    private long lastNumber;
+    /** The time from which this process may become the host, or {@code null} while it is not in the group. */
+    private @Nullable Long takeoverNs;
+
+    /**
+     * Creates a client that starts when it has joined the group.
+     *
+     * @param hostFactory starts a host, given its callback
+     */
+    StoreClient(final Gatun gatun, final String name, final Function<Runnable, StoreHost> hostFactory) {
+        this.name = name;
+        this.hostFactory = hostFactory;
+        sessions = new SessionMonitor(this, gatun.keys());
+        track(started);
+    }
+
+    private <T> CompletableFuture<T> track(final CompletableFuture<T> result) {
+        results.add(result);
+        result.whenComplete((value, failure) -> results.remove(result));
+        final GatunException reason = closeReason.get();
+        if (reason != null) {
+            result.completeExceptionally(reason);
+        }
+        return result;
+    }
+
+    private void post(final Runnable task) {
+        worker.execute(() -> runOrClose(task));
+    }
+
+    private void runOrClose(final Runnable task) {
+        try {
+            task.run();
+        } catch (final GatunException e) {
+            close(e);
+        } catch (final RuntimeException | Error e) {
+            close(new GatunException(name + " has failed: " + e, CsError.FAILED_OPERATION, e));
+        }
+    }
+
+    Member self() {
+        return Objects.requireNonNull(group).self();
+    }
+
+    void send(final Message message) {
+        Objects.requireNonNull(group).send(Wire.encode(message, Message::write));
+    }
+
+    Optional<Replica> replica() {
+        return Optional.ofNullable(host).map(running -> running.replica);
+    }
+
+    void checkMayBlock() {
+        if (Thread.currentThread() == listenerThread) {
+            throw new IllegalStateException("blocking call on the thread that runs the listeners: " + name);
+        }
+    }
+
+    /**
+     * Begins a call without blocking. The writes of this process take effect in the order of these calls.
+     *
+     * @return the successful reply. Its dependent actions must not block. Completing it withdraws the call, which may
+     *     already have taken effect
+     */
+    CompletableFuture<Reply> call(final Request request) {
+        final CompletableFuture<Reply> result = track(new CompletableFuture<>());
+        post(() -> begin(request, result));
+        return result;
+    }
+
+    /** Deletes a key, however many attempts it takes, and then completes the future. */
+    void remove(final String key, final CompletableFuture<Boolean> removed) {
+        call(new Request(Op.DELETE, key, Request.ANY)).whenComplete((reply, failure) -> {
+            if (failure == null || closeReason.get() != null) {
+                removed.complete(true);
+            } else {
+                worker.schedule(() -> remove(key, removed), TICK.toNanos(), TimeUnit.NANOSECONDS);
+            }
+        });
+    }
+
+    private void begin(final Request request, final CompletableFuture<Reply> result) {
+        final long number = ++lastNumber;
+        final Pending call = new Pending(request, new CompletableFuture<>());
+        pending.put(number, call);
+        if (request.op().isWrite()) {
+            pendingWrites.add(number);
+        }
+        call.reply.thenAccept(reply -> {
+            if (reply.status() == Status.OK) {
+                result.complete(reply);
+            } else {
+                result.completeExceptionally(reply.exception());
+            }
+        });
+        result.whenComplete((reply, failure) -> post(() -> end(number, call)));
+        if (!result.isDone()) {
+            dispatch(number, call);
+        }
+    }
+
+    private void end(final long number, final Pending call) {
+        pending.remove(number);
+        pendingWrites.remove(number);
+        if (call.reply.cancel(false) && host == null && connection != 0) {
+            send(new Message.Cancel(id, number));
+        }
+    }
+
+    private void dispatch(final long number, final Pending waiting) {
+        final Call call = new Call(id, number, pendingWrites.isEmpty() ? 0 : pendingWrites.first(), waiting.request);
+        final StoreHost own = host;
+        if (own != null && isHostReady) {
+            own.execute(call, waiting.reply);
+        } else if (own == null && connection != 0) {
+            send(new Message.Forward(connection, call));
+        }
+    }
+
+    @Override
+    public void onJoin(final Group joined) {
+        group = joined;
+        worker.scheduleWithFixedDelay(
+                () -> runOrClose(this::onTick), TICK.toNanos(), TICK.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void onView(final View view) {
+        listenerThread = Thread.currentThread();
+        sessions.onView(view);
+        post(() -> followView(view));
+    }
+
+    @Override
+    public void onDisconnect() {
+        sessions.endAll("this process has lost its engine");
+        post(() -> takeoverNs = null);
+    }
+
+    private void followView(final View view) {
+        connection = 0;
+        if (takeoverNs == null) {
+            takeoverNs = System.nanoTime() + (view.gap().isPresent() ? REJOIN_TIMEOUT.toNanos() : 0);
+            predecessors.addAll(view.members());
+        }
+        predecessors.retainAll(view.members());
+        predecessors.removeIf(member -> member.nodeId() != self().nodeId() || member.equals(self()));
+        takeOverIfDue();
+        started.complete(true);
+        sendCensus(true);
+        offer();
+    }
+
+    private void takeOverIfDue() {
+        if (host != null || !predecessors.isEmpty() || takeoverNs == null || System.nanoTime() - takeoverNs < 0) {
+            return;
+        }
+        try {
+            final StoreHost own = hostFactory.apply(() -> post(this::onHostReady));
+            host = own;
+            if (closeReason.get() != null) {
+                own.close();
+            }
+        } catch (final GatunException e) {
+            if (!started.isDone() || !RETRIABLE_ERRORS.contains(e.error())) {
+                throw e;
+            }
+        }
+    }
+
+    private void onHostReady() {
+        isHostReady = true;
+        sendCensus(true);
+        pending.forEach(this::dispatch);
+        offer();
+    }
+
+    private void offer() {
+        if (isHostReady) {
+            List.copyOf(served.values()).forEach(reply -> reply.cancel(false));
+            served.clear();
+            connection = random.nextLong(1, Long.MAX_VALUE);
+            send(new Message.Offer(connection));
+        }
+    }
+
+    private void sendCensus(final boolean isDue) {
+        final StoreHost own = host;
+        if (own != null) {
+            sessions.sendCensus(own.replica.status().voters(), own.machine.list(StoreSession.PREFIX), isDue);
+        }
+    }
+
+    private void onTick() {
+        final StoreHost own = host;
+        if (own != null && own.isStopped()) {
+            own.replica.awaitClosed();
+            close();
+        } else if (Objects.requireNonNull(group).isClosed()) {
+            group.awaitClosed();
+            close();
+        } else {
+            takeOverIfDue();
+            sendCensus(false);
+        }
+    }
+
+    @Override
+    public void onMessage(final Member from, final ByteBuffer bytes) {
+        final boolean isLocal = from.nodeId() == self().nodeId() && !from.equals(self());
+        final Message message;
+        try {
+            message = Wire.decode(bytes, Message::read);
+        } catch (final UncheckedIOException e) {
+            // It comes from another program or a later release, and must not stop this process.
+            return;
+        }
+        if (message instanceof final Message.Census census) {
+            sessions.onCensus(census, from.equals(self()));
+        }
+        if (isLocal) {
+            post(() -> onLocalMessage(from, message));
+        }
+    }
+
+    private void onLocalMessage(final Member from, final Message message) {
+        switch (message) {
+            case Message.Census _ -> predecessors.add(from);
+            case Message.Offer(long offered) -> {
+                if (host == null) {
+                    connection = offered;
+                    pending.forEach(this::dispatch);
+                }
+            }
+            case Message.Forward(long used, Call call) -> {
+                if (isHostReady && used == connection) {
+                    serve(call);
+                }
+            }
+            case Message.Cancel(long client, long number) -> {
+                final CompletableFuture<Reply> reply = served.remove(new CallId(client, number));
+                if (reply != null) {
+                    reply.cancel(false);
+                }
+            }
+            case Message.Response(long client, long number, Reply reply) -> {
+                final Pending call = pending.get(number);
+                if (client == id && call != null) {
+                    call.reply.complete(reply);
+                }
+            }
+        }
+    }
+
+    private void serve(final Call call) {
+        final CallId callId = new CallId(call.client(), call.number());
+        final CompletableFuture<Reply> future = new CompletableFuture<>();
+        served.put(callId, future);
+        future.thenAccept(reply -> post(() -> {
+            served.remove(callId, future);
+            send(new Message.Response(call.client(), call.number(), reply));
+        }));
+        Objects.requireNonNull(host).execute(call, future);
+    }
+
+    /** Describes what a call is waiting for. */
+    String describeDelay() {
+        return replica()
+                .map(own -> own.status().description())
+                .orElse("another process of this node runs the replica, and has no quorum or does not respond");
+    }
+
+    void close() {
+        close(new GatunException(name + " is closed", CsError.BAD_HANDLE));
+    }
+
+    /** Notifies the holders, and frees the directory, before the other processes see this one leave. */
+    private void close(final GatunException reason) {
+        if (!closeReason.compareAndSet(null, reason)) {
+            return;
+        }
+        sessions.close(reason);
+        results.forEach(result -> result.completeExceptionally(reason));
+        final StoreHost own = host;
+        if (own != null) {
+            own.close();
+        }
+        if (group != null) {
+            group.close();
+        }
+        worker.shutdownNow();
+    }
+}

@@ -1,0 +1,164 @@
+package org.gatun.coordination;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.gatun.Gatun;
+import org.gatun.GatunException;
+import org.gatun.Replica;
+import org.gatun.ReplicaOptions;
+import org.gatun.StateLostException;
+import org.gatun.ipc.api.CsError;
+
+/**
+ * A node's replica of a store, which executes the calls of all processes of that node. A call gets no reply if the
+ * replica stops, because its caller sends it again to the next host. Thread-safe.
+ */
+final class StoreHost {
+    private static final System.Logger LOG = System.getLogger(Store.class.getName());
+
+    final StoreMachine machine = new StoreMachine();
+    final Replica replica;
+
+    private final String name;
+    private final boolean isDurable;
+    private final boolean mayRecover;
+    private final Runnable onReady;
+    /** The queries for the next linearizable read, which they all share. */
+    private final Map<CompletableFuture<Reply>, Request> queries = new ConcurrentHashMap<>();
+
+    private final AtomicInteger writesInFlight = new AtomicInteger();
+    private final Thread reader =
+            Thread.ofPlatform().name("gatun-store-reader").daemon().unstarted(this::readUntilClosed);
+
+    /** Whether a read is due even without a query. It tells the other replicas of a commit before their next tick. */
+    private volatile boolean isReadDue;
+    /** Whether all calls must be sent again after the next read. */
+    private volatile boolean isResendDue = true;
+
+    /**
+     * Starts the replica, and blocks like {@link Gatun#replicate}.
+     *
+     * @param mayRecover whether to create a missing state, and to continue a lost one in memory
+     * @param onReady called when all calls must be sent, or sent again
+     */
+    StoreHost(
+            final Gatun gatun,
+            final String name,
+            final ReplicaOptions options,
+            final boolean mayRecover,
+            final Runnable onReady) {
+        this.name = name;
+        this.mayRecover = mayRecover;
+        this.onReady = onReady;
+        isDurable = options.directory().isPresent();
+        replica = gatun.replicate(name, machine, options);
+        reader.start();
+    }
+
+    /** Executes a call, unless its future has completed. Blocks while the replica has too many pending commands. */
+    void execute(final Call call, final CompletableFuture<Reply> future) {
+        if (call.request().op().isWrite()) {
+            writesInFlight.incrementAndGet();
+            replica.submitAsync(Wire.encode(call, Call::write)).whenComplete((result, failure) -> {
+                if (failure == null) {
+                    future.complete(Wire.decode(ByteBuffer.wrap(result), Reply::read));
+                } else if (failure instanceof final GatunException e) {
+                    fail(future, e);
+                }
+                if (writesInFlight.decrementAndGet() == 0) {
+                    isReadDue = true;
+                    LockSupport.unpark(reader);
+                }
+            });
+        } else {
+            queries.put(future, call.request());
+            future.whenComplete((result, failure) -> queries.remove(future));
+            LockSupport.unpark(reader);
+        }
+    }
+
+    private void fail(final CompletableFuture<Reply> future, final GatunException failure) {
+        if (failure instanceof final StateLostException loss && canRecover(loss)) {
+            isResendDue = true;
+            LockSupport.unpark(reader);
+        } else if (!isStopped()) {
+            future.complete(Reply.failure(failure));
+        }
+    }
+
+    private boolean canRecover(final StateLostException loss) {
+        return mayRecover && !(isDurable && loss.hasSurvivor());
+    }
+
+    boolean isStopped() {
+        return switch (replica.status().phase()) {
+            case FAILED, CLOSED -> true;
+            default -> false;
+        };
+    }
+
+    private void readUntilClosed() {
+        while (!Thread.currentThread().isInterrupted()) {
+            if (queries.isEmpty() && !isResendDue && (!isReadDue || writesInFlight.get() > 0)) {
+                LockSupport.park(this);
+                continue;
+            }
+            isReadDue = false;
+            final Map<CompletableFuture<Reply>, Request> batch = Map.copyOf(queries);
+            queries.keySet().removeAll(batch.keySet());
+            try {
+                read(batch);
+            } catch (final GatunException e) {
+                if (e.error() == CsError.INTERRUPT || isStopped()) {
+                    return;
+                }
+                batch.keySet().forEach(future -> future.complete(Reply.failure(e)));
+            }
+            if (isResendDue) {
+                isResendDue = false;
+                onReady.run();
+            }
+        }
+    }
+
+    private void read(final Map<CompletableFuture<Reply>, Request> batch) {
+        while (true) {
+            try {
+                replica.read(() -> {
+                    batch.forEach((future, request) -> machine.query(request, future));
+                    return true;
+                });
+                return;
+            } catch (final StateLostException loss) {
+                if (!canRecover(loss)) {
+                    throw loss;
+                }
+                recover(loss);
+            }
+        }
+    }
+
+    private void recover(final StateLostException loss) {
+        try {
+            if (loss.hasSurvivor()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        name + " continues from the most recent copy in memory: " + Reply.descriptionOf(loss));
+                replica.recoverFromSurvivor();
+            } else {
+                replica.initialize();
+            }
+        } catch (final StateLostException changed) {
+            // A survivor has come or gone, which the next read reports.
+        }
+    }
+
+    void close() {
+        replica.close();
+        reader.interrupt();
+    }
+}

@@ -1,0 +1,95 @@
+package org.gatun.coordination;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.gatun.GatunException;
+import org.gatun.Member;
+import org.gatun.coordination.Request.Op;
+
+/**
+ * The claim of a process to the keys that it {@linkplain Write#ownedBy owns}. The store deletes them when the session is
+ * closed, its process exits, or a majority of the voters continue without its node. There is no timeout, so a process
+ * that hangs keeps its session.
+ *
+ * <p>A session also ends as soon as any of that may have happened: the process has lost its engine, its engine has hung
+ * for the token timeout, or a majority of the voters have left its view. It never resumes. Thread-safe.
+ */
+public final class StoreSession implements AutoCloseable {
+    static final String PREFIX = StoreMachine.RESERVED + "session/";
+    /** Makes the keys of this process's sessions and locks unique. */
+    static final AtomicLong SEQUENCE = new AtomicLong();
+
+    final String key;
+    /** Completes when the store has the session. */
+    final CompletableFuture<Reply> opened;
+
+    private final Store store;
+    private final CompletableFuture<GatunException> cause = new CompletableFuture<>();
+    private final Set<CompletableFuture<?>> bound = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Boolean> removed = new CompletableFuture<>();
+
+    /** Opens a session without blocking. Later writes of this process may use it at once. */
+    StoreSession(final Store store) {
+        this.store = store;
+        final StoreClient client = store.client;
+        final Member self = client.self();
+        key = PREFIX + self.nodeId() + "/" + self.pid() + "/" + self.incarnation() + "/" + SEQUENCE.incrementAndGet();
+        synchronized (this) {
+            // Whoever ends the session from here on deletes its key after this write.
+            client.sessions.open.add(this);
+            opened = bind(client.call(new Request(Op.PUT, key, Request.ANY)));
+        }
+        opened.thenCompose(created -> bind(client.call(new Request(Op.AWAIT, key, created.number()))))
+                .whenComplete((reply, failure) -> end(
+                        failure == null
+                                ? new SessionEndedException("the store has removed the session")
+                                : Store.unwrap(failure)));
+    }
+
+    static Member memberOf(final String key) {
+        final String[] parts = key.substring(PREFIX.length()).split("/", -1);
+        return new Member(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Long.parseLong(parts[2]));
+    }
+
+    /** Makes a future fail when this session ends, and returns it. */
+    <T> CompletableFuture<T> bind(final CompletableFuture<T> future) {
+        bound.add(future);
+        future.whenComplete((result, failure) -> bound.remove(future));
+        if (cause.isDone()) {
+            future.completeExceptionally(cause.join());
+        }
+        return future;
+    }
+
+    /** Ends the session without blocking, and has the store delete its keys. Idempotent. */
+    void end(final GatunException reason) {
+        if (cause.complete(reason)) {
+            bound.forEach(future -> future.completeExceptionally(reason));
+            synchronized (this) {
+                store.client.sessions.open.remove(this);
+                store.client.remove(key, removed);
+            }
+        }
+    }
+
+    /** Returns whether the session has not ended, as far as this process knows. */
+    public boolean isOpen() {
+        return !cause.isDone();
+    }
+
+    /** Returns a new future that completes, on a virtual thread, when the session has ended for any reason. */
+    public CompletableFuture<Void> whenEnded() {
+        return cause.thenRunAsync(() -> {}, Store.CALLBACKS);
+    }
+
+    /** Ends the session, and waits for the deletion of its keys like {@link LockGrant#close}. Idempotent. */
+    @Override
+    public void close() {
+        if (isOpen()) {
+            end(new SessionEndedException("the session is closed"));
+            store.awaitQuietly(removed);
+        }
+    }
+}
