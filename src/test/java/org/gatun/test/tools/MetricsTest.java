@@ -31,7 +31,9 @@ class MetricsTest {
     /** Matches the reports of the members, which are for the tools and are not metrics. */
     private static final String NON_METRIC_KEYS = "stats\\.engine\\.(history|links)\\..*";
 
-    private static final Pattern ROW = Pattern.compile("\\| (?:`([^`]+)`)? \\| [^|]* \\| (?:`([^`]+)`)? \\| .*");
+    /** Matches a line of {@code gatun metrics --list}. The groups are the metric and the key, and either may be absent. */
+    private static final Pattern ROW =
+            Pattern.compile("- (?:`(\\w+)(?:\\{[^}]*})?` ?)?(?:\\(?`(stats\\.[^`]+)`\\)?)?: .*");
 
     private static Set<String> keys(final EngineUnderTest engine) {
         final Set<String> keys = new TreeSet<>();

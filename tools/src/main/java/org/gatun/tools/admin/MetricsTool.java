@@ -47,7 +47,7 @@ public final class MetricsTool extends AdminTool {
                 this::listen);
         options.flag(
                 "--list",
-                "Print all metrics and their source cmap keys as a Markdown table, and exit.",
+                "Print all metrics and their source cmap keys as a Markdown list, and exit.",
                 () -> isList = true);
     }
 

@@ -7,11 +7,16 @@ import java.util.Map;
 public final class MetricsDocGenerator {
     private MetricsDocGenerator() {}
 
-    /** Returns a Markdown table of the metrics and the statistics keys that they come from. */
+    /** Returns a Markdown list of the metrics and the statistics keys that they come from. */
     public static String markdown() {
-        final StringBuilder text = new StringBuilder("| metric | labels | key | what |\n|---|---|---|---|\n");
-        EngineMetrics.DERIVED.forEach(family -> text.append(row(family, "")));
-        MetricDefinition.ALL.forEach(definition -> text.append(row(definition.family(), '`' + definition.key() + '`')));
+        final StringBuilder text = new StringBuilder();
+        EngineMetrics.DERIVED.forEach(family -> text.append(item(metric(family), family)));
+        for (final MetricDefinition definition : MetricDefinition.ALL) {
+            final MetricFamily family = definition.family();
+            final String key = '`' + definition.key() + '`';
+            text.append(
+                    item(family.kind() == MetricFamily.Kind.TEXT ? key : metric(family) + " (" + key + ')', family));
+        }
         return text.toString();
     }
 
@@ -23,9 +28,12 @@ public final class MetricsDocGenerator {
         return keys;
     }
 
-    private static String row(final MetricFamily family, final String key) {
-        final String metric = '`' + family.exportedName() + "` | " + String.join(", ", family.labels());
-        return "| " + (family.kind() == MetricFamily.Kind.TEXT ? " | " : metric) + " | " + key + " | " + family.help()
-                + " |\n";
+    private static String metric(final MetricFamily family) {
+        final String labels = family.labels().isEmpty() ? "" : '{' + String.join(",", family.labels()) + '}';
+        return '`' + family.exportedName() + labels + '`';
+    }
+
+    private static String item(final String names, final MetricFamily family) {
+        return "- " + names + ": " + family.help() + '\n';
     }
 }

@@ -89,6 +89,6 @@ class MetricsServerTest {
     @Test
     void shouldMatchMetricsDocumentation() throws IOException {
         final String docs = Files.readString(DOCS);
-        assertEquals(MetricsDocGenerator.markdown(), docs.substring(docs.indexOf("| metric |")));
+        assertEquals(MetricsDocGenerator.markdown(), docs.substring(docs.indexOf("- `corosync_up`")));
     }
 }
