@@ -113,7 +113,12 @@ public final class ServiceContext {
      * @return {@code false} if the send queue is full and nothing was sent
      */
     public boolean multicast(final int function, final MessageWriter message) {
-        return multicast(function, message.length(), MessageKind.NEW_PACKET, message, message.segment(), 0, 0);
+        return multicast(function, message.length(), message);
+    }
+
+    /** Like {@link #multicast(int, MessageWriter)}, but the header declares only the first {@code size} bytes. */
+    public boolean multicast(final int function, final int size, final MessageWriter message) {
+        return multicast(function, size, MessageKind.NEW_PACKET, message, message.segment(), 0, 0);
     }
 
     /**

@@ -86,7 +86,15 @@ import java.lang.foreign.MemorySegment;
  *  event RING_END        65      24
  * </pre>
  * RING_END precedes the messages of each transitional configuration. The next TOTEM_CONFIGURATION is that of a later
- * ring. Stateless and thread-safe.
+ * ring.
+ *
+ * <p>A client can append a nonzero incarnation to its JOIN. Gatun then appends those of the records to each
+ * CONFIGURATION. C corosync ignores the extra bytes, and sends events of the usual length.
+ * <pre>
+ *  request JOIN           0     176      168  u64        incarnation
+ *  event CONFIGURATION    4  184+32k 184+24k  u64×k      incarnations, 0 for a process that has none
+ * </pre>
+ * Stateless and thread-safe.
  */
 public final class CpgMessages {
     public static final int JOIN = 0;
@@ -145,6 +153,8 @@ public final class CpgMessages {
     public static final int REQUEST_PID = 152;
     public static final int JOIN_FLAGS = 160;
     public static final int JOIN_LENGTH = 168;
+    public static final int JOIN_INCARNATION = 168;
+    public static final int EXTENDED_JOIN_LENGTH = 176;
     public static final int LEAVE_LENGTH = 160;
     public static final int MEMBERSHIP_GET_LENGTH = 152;
     public static final int ITERATION_TYPE = 152;

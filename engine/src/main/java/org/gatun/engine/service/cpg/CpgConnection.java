@@ -22,6 +22,9 @@ final class CpgConnection {
     CpgGroup group;
 
     int pid;
+    /** The incarnation of the last join, or 0. Only a client that has one is told those of others. */
+    long incarnation;
+
     boolean isFinalised;
     /** Whether {@link CpgEventGate} queues the events of this client. */
     boolean isHeld;
@@ -40,10 +43,11 @@ final class CpgConnection {
         this.zeroCopy = zeroCopy;
     }
 
-    void joinStarted(final CpgGroup joined, final int joiningPid, final int flags) {
+    void joinStarted(final CpgGroup joined, final int joiningPid, final long joiningIncarnation, final int flags) {
         state = State.JOIN_STARTED;
         group = joined;
         pid = joiningPid;
+        incarnation = joiningIncarnation;
         wantsInitialTotemConfiguration = (flags & CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION) != 0;
         joined.add(this);
     }

@@ -10,17 +10,19 @@ import org.gatun.ipc.message.CpgMessages;
  * Forwards datagrams between the members of a group on two nodes, if both have enabled them. Invalid ones are dropped.
  * Does not allocate. Not thread-safe.
  * <pre>
- *  offset  size  field    type     meaning
- *       0     4  service  u32      2
- *       4     4  pid      u32      the sender
- *       8   136  group    name136
- *     144     n  data              extends to the end of the frame
+ *  offset  size  field        type     meaning
+ *       0     4  service      u32      2
+ *       4     4  pid          u32      the sender
+ *       8   136  group        name136
+ *     144     8  incarnation  u64      of the sender, or 0
+ *     152     n  data                  extends to the end of the frame
  * </pre>
  */
 final class CpgDatagrams {
     private static final int PID = 4;
     private static final int GROUP = 8;
-    private static final int DATA = 144;
+    private static final int INCARNATION = 144;
+    private static final int DATA = 152;
 
     private final ServiceContext context;
     private final GroupTable groups;
@@ -36,7 +38,9 @@ final class CpgDatagrams {
         final int length = request.getInt(CpgMessages.DATAGRAM_LENGTH);
         final int maxLength = Math.min(request.length() - CpgMessages.DATAGRAM_DATA, CpgMessages.DATAGRAM_MAX);
         if (connection.hasDatagrams && connection.canSend() && length >= 0 && length <= maxLength) {
-            head.putInt(PID, connection.pid).putBytes(GROUP, connection.group.nameField);
+            head.putInt(PID, connection.pid)
+                    .putBytes(GROUP, connection.group.nameField)
+                    .putLong(INCARNATION, connection.incarnation);
             final int target = request.getInt(CpgMessages.DATAGRAM_TARGET);
             context.sendDatagram(target, head, request.segment(), request.offsetOf(CpgMessages.DATAGRAM_DATA), length);
         }
@@ -46,7 +50,9 @@ final class CpgDatagrams {
     void onDatagram(final MessageReader datagram, final int nodeId) {
         final int length = datagram.length() - DATA;
         final CpgGroup group = length < 0 || length > CpgMessages.DATAGRAM_MAX ? null : groups.find(datagram, GROUP);
-        if (group == null || group.find(nodeId, datagram.getInt(PID)) == null) {
+        final CpgGroupMember sender = group == null ? null : group.find(nodeId, datagram.getInt(PID));
+        // A datagram can overtake its sender's join, or arrive after that of a successor with the same pid.
+        if (sender == null || sender.incarnation() != datagram.getLong(INCARNATION)) {
             return;
         }
         event.putInt(CpgMessages.DATAGRAM_EVENT_NODE_ID, nodeId)

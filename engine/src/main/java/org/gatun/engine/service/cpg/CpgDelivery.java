@@ -56,7 +56,8 @@ final class CpgDelivery {
             if (connection != null && connection.state == CpgConnection.State.JOIN_STARTED) {
                 connection.state = CpgConnection.State.JOIN_COMPLETED;
             }
-            final CpgGroupMember process = new CpgGroupMember(nodeId, pid, group);
+            final long incarnation = CpgExecMessages.incarnation(message, CpgExecMessages.JOIN_LENGTH, 1, 0);
+            final CpgGroupMember process = new CpgGroupMember(nodeId, pid, incarnation, group);
             groups.add(process);
             notifier.joined(group, List.of(process), CpgMessages.REASON_JOIN);
         }

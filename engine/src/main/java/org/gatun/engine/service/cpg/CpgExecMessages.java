@@ -1,5 +1,6 @@
 package org.gatun.engine.service.cpg;
 
+import org.gatun.engine.service.MessageReader;
 import org.gatun.ipc.message.CpgMessages;
 
 /**
@@ -30,6 +31,9 @@ import org.gatun.ipc.message.CpgMessages;
  *                                      200  n bytes   data
  * </pre>
  * Source: corosync exec/cpg.c, 3.1.7.
+ *
+ * <p>If a process of a JOIN or JOIN_LIST has an incarnation, Gatun appends a u64 for each process: its incarnation, or 0.
+ * These bytes follow the size that the header declares, so C corosync neither reads nor sends them.
  */
 final class CpgExecMessages {
     static final int JOIN = 0;
@@ -74,7 +78,12 @@ final class CpgExecMessages {
     /** Largest fragment, in bytes, see {@link #MESSAGE_MAX}. */
     static final int FRAGMENT_MAX = EVENT_MAX - CpgMessages.PARTIAL_DELIVER_DATA;
     /** Maximum number of group members on one node. Its join list must fit into a single message of 1 MiB. */
-    static final int LOCAL_MEMBERS_MAX = ((1 << 20) - ENTRIES) / ENTRY_LENGTH;
+    static final int LOCAL_MEMBERS_MAX = ((1 << 20) - ENTRIES) / (ENTRY_LENGTH + Long.BYTES);
 
     private CpgExecMessages() {}
+
+    /** Returns the incarnation of one of the {@code count} processes in a message of {@code size} bytes, or 0. */
+    static long incarnation(final MessageReader message, final int size, final int count, final int index) {
+        return message.length() == size + count * Long.BYTES ? message.getLong(size + (long) index * Long.BYTES) : 0;
+    }
 }

@@ -4,8 +4,12 @@ import java.util.List;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.ipc.message.CpgMessages;
 
-/** A process on any node that has joined a cpg group. */
-record CpgGroupMember(int nodeId, int pid, CpgGroup group) {
+/**
+ * A process on any node that has joined a cpg group.
+ *
+ * @param incarnation the number that its client supplied when joining, or 0
+ */
+record CpgGroupMember(int nodeId, int pid, long incarnation, CpgGroup group) {
     /** Compares by node id, then pid, both unsigned. This is the order of the process list. */
     static int compare(final CpgGroupMember a, final CpgGroupMember b) {
         final int byNode = Integer.compareUnsigned(a.nodeId, b.nodeId);
@@ -17,6 +21,13 @@ record CpgGroupMember(int nodeId, int pid, CpgGroup group) {
         for (int i = 0; i < all.size(); i++) {
             final long at = field + (long) i * CpgMessages.RECORD_LENGTH;
             CpgMessages.putRecord(writer.segment(), at, all.get(i).nodeId, all.get(i).pid, reason);
+        }
+    }
+
+    /** Writes the incarnations of processes, as consecutive u64. */
+    static void putIncarnations(final MessageWriter writer, final int field, final List<CpgGroupMember> all) {
+        for (int i = 0; i < all.size(); i++) {
+            writer.putLong(field + (long) i * Long.BYTES, all.get(i).incarnation);
         }
     }
 

@@ -121,6 +121,6 @@ final class CpgIterations {
                 return;
             }
         }
-        copy.add(0, namesOnly ? new CpgGroupMember(0, 0, process.group()) : process);
+        copy.add(0, namesOnly ? new CpgGroupMember(0, 0, 0, process.group()) : process);
     }
 }

@@ -24,6 +24,9 @@ final class CpgNotifier {
     int[] members = {};
 
     private final MessageWriter writer = new MessageWriter();
+    /** The end of a configuration event, for clients that have an incarnation. */
+    private final MessageWriter incarnations = new MessageWriter();
+
     private final CpgEventGate gate;
 
     CpgNotifier(final CpgEventGate gate) {
@@ -69,9 +72,14 @@ final class CpgNotifier {
                 .putLong(countField, changes.size());
         CpgGroupMember.putAll(writer, CpgMessages.CONFIGURATION_RECORDS, listed, CpgMessages.REASON_UNDEFINED);
         CpgGroupMember.putAll(writer, CpgMessages.configurationLength(listed.size()), changes, reason);
+        incarnations.begin((listed.size() + changes.size()) * Long.BYTES);
+        CpgGroupMember.putIncarnations(incarnations, 0, listed);
+        CpgGroupMember.putIncarnations(incarnations, listed.size() * Long.BYTES, changes);
         for (final CpgConnection connection : group.connections) {
             if (connection.receives()) {
-                send(connection, CpgMessages.CONFIGURATION_EVENT);
+                final int extra = connection.incarnation == 0 ? 0 : incarnations.length();
+                writer.putHeader(CpgMessages.CONFIGURATION_EVENT, writer.length() + extra, CsError.OK);
+                gate.send(connection, writer, incarnations.segment(), 0, extra);
                 connection.isInterrupted = true;
             }
         }

@@ -43,14 +43,14 @@ final class CpgSender {
      * @return {@code TOO_MANY_GROUPS} if another member would not fit into this node's join list, {@code TRY_AGAIN} if
      *     the send queue is full or the join would overtake a pending leave, otherwise {@code OK}
      */
-    CsError join(final MemorySegment nameField, final int pid) {
+    CsError join(final MemorySegment nameField, final int pid, final long incarnation) {
         if (!pendingLeaves.isEmpty()) {
             return CsError.TRY_AGAIN;
         }
         if (members >= CpgExecMessages.LOCAL_MEMBERS_MAX) {
             return CsError.TOO_MANY_GROUPS;
         }
-        if (!joinLeave(CpgExecMessages.JOIN, nameField, pid, CpgMessages.REASON_JOIN)) {
+        if (!joinLeave(CpgExecMessages.JOIN, nameField, pid, incarnation, CpgMessages.REASON_JOIN)) {
             return CsError.TRY_AGAIN;
         }
         members++;
@@ -59,19 +59,27 @@ final class CpgSender {
 
     /** Sends a leave, and returns false if the send queue is full. */
     boolean leave(final CpgGroup group, final int pid, final int reason) {
-        final boolean sent = joinLeave(CpgExecMessages.LEAVE, group.nameField, pid, reason);
+        final boolean sent = joinLeave(CpgExecMessages.LEAVE, group.nameField, pid, 0, reason);
         if (sent) {
             members--;
         }
         return sent;
     }
 
-    private boolean joinLeave(final int function, final MemorySegment nameField, final int pid, final int reason) {
-        writer.begin(CpgExecMessages.JOIN_LENGTH)
+    private boolean joinLeave(
+            final int function,
+            final MemorySegment nameField,
+            final int pid,
+            final long incarnation,
+            final int reason) {
+        writer.begin(CpgExecMessages.JOIN_LENGTH + (incarnation == 0 ? 0 : Long.BYTES))
                 .putBytes(CpgExecMessages.GROUP, nameField)
                 .putInt(CpgExecMessages.PID, pid)
                 .putInt(CpgExecMessages.REASON, reason);
-        return context.multicast(function, writer);
+        if (incarnation != 0) {
+            writer.putLong(CpgExecMessages.JOIN_LENGTH, incarnation);
+        }
+        return context.multicast(function, CpgExecMessages.JOIN_LENGTH, writer);
     }
 
     /**

@@ -172,10 +172,13 @@ public final class CpgService extends Service {
             return connection.state == CpgConnection.State.LEAVE_STARTED ? CsError.BUSY : CsError.EXIST;
         }
         final long name = request.offsetOf(CpgMessages.REQUEST_GROUP);
-        final CsError error = sender.join(request.segment().asSlice(name, Marshal.CPG_NAME_LENGTH), pid);
+        final long incarnation = request.length() == CpgMessages.EXTENDED_JOIN_LENGTH
+                ? request.getLong(CpgMessages.JOIN_INCARNATION)
+                : 0;
+        final CsError error = sender.join(request.segment().asSlice(name, Marshal.CPG_NAME_LENGTH), pid, incarnation);
         if (error == CsError.OK) {
             final CpgGroup group = groups.intern(request, CpgMessages.REQUEST_GROUP);
-            connection.joinStarted(group, pid, request.getInt(CpgMessages.JOIN_FLAGS));
+            connection.joinStarted(group, pid, incarnation, request.getInt(CpgMessages.JOIN_FLAGS));
         }
         return error;
     }

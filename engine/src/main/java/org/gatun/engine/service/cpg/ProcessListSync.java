@@ -69,6 +69,7 @@ final class ProcessListSync implements SyncService {
     public void syncActivate() {
         notifier.members = members;
         removeDownNodes();
+        removePredecessors();
         addAnnounced();
         removeUnannounced();
         dropAnnounced(process -> true);
@@ -106,11 +107,13 @@ final class ProcessListSync implements SyncService {
     /** Handles a member's join list by recording its processes as announced. */
     void onJoinList(final MessageReader message, final int nodeId) {
         final int size = Math.min(message.getInt(RequestHeader.SIZE), message.length());
-        final int step = CpgExecMessages.ENTRY_LENGTH;
-        for (int entry = CpgExecMessages.ENTRIES; entry + step <= size; entry += step) {
+        final int count = (Math.max(size, 0) - CpgExecMessages.ENTRIES) / CpgExecMessages.ENTRY_LENGTH;
+        for (int i = 0; i < count; i++) {
+            final int entry = CpgExecMessages.ENTRIES + i * CpgExecMessages.ENTRY_LENGTH;
+            final long incarnation = CpgExecMessages.incarnation(message, size, count, i);
             final CpgGroup group = groups.intern(message, entry + CpgExecMessages.ENTRY_GROUP);
             group.announcements++;
-            announced.add(new CpgGroupMember(nodeId, message.getInt(entry), group));
+            announced.add(new CpgGroupMember(nodeId, message.getInt(entry), incarnation, group));
         }
     }
 
@@ -124,14 +127,19 @@ final class ProcessListSync implements SyncService {
 
     private boolean sendJoinList() {
         final List<CpgGroupMember> local = select(groups.processes, this::isLocal);
-        writer.begin(CpgExecMessages.ENTRIES + local.size() * CpgExecMessages.ENTRY_LENGTH);
+        final int size = CpgExecMessages.ENTRIES + local.size() * CpgExecMessages.ENTRY_LENGTH;
+        if (local.stream().anyMatch(process -> process.incarnation() != 0)) {
+            CpgGroupMember.putIncarnations(writer.begin(size + local.size() * Long.BYTES), size, local);
+        } else {
+            writer.begin(size);
+        }
         int entry = CpgExecMessages.ENTRIES;
         for (final CpgGroupMember process : local) {
             writer.putInt(entry, process.pid())
                     .putBytes(entry + CpgExecMessages.ENTRY_GROUP, process.group().nameField);
             entry += CpgExecMessages.ENTRY_LENGTH;
         }
-        return local.isEmpty() || context.multicast(CpgExecMessages.JOIN_LIST, writer);
+        return local.isEmpty() || context.multicast(CpgExecMessages.JOIN_LIST, size, writer);
     }
 
     private void removeDownNodes() {
@@ -140,6 +148,17 @@ final class ProcessListSync implements SyncService {
             if (!left.isEmpty()) {
                 notifier.left(group, left, CpgMessages.REASON_NODE_DOWN);
                 left.forEach(groups::remove);
+            }
+        }
+    }
+
+    /** Removes each process whose leave this node has missed, and whose pid now belongs to another incarnation. */
+    private void removePredecessors() {
+        for (final CpgGroupMember process : select(announced, each -> !isLocal(each))) {
+            final CpgGroupMember known = process.group().find(process.nodeId(), process.pid());
+            if (known != null && !known.equals(process)) {
+                notifier.left(known.group(), List.of(known), CpgMessages.REASON_NODE_DOWN);
+                groups.remove(known);
             }
         }
     }

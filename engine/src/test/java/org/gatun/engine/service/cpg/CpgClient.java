@@ -19,6 +19,7 @@ final class CpgClient {
     private final TestNode node;
     private final int pid;
     private final TestSession session;
+    private boolean hasIncarnation;
 
     CpgClient(final TestNode node, final int pid) {
         this.node = node;
@@ -39,6 +40,15 @@ final class CpgClient {
     CsError join(final String group, final int flags) {
         final MemorySegment request = allocate(CpgMessages.JOIN_LENGTH);
         CpgMessages.putJoin(request, 0, bytes(group), pid, flags);
+        return error(call(request));
+    }
+
+    CsError joinAs(final String group, final long incarnation) {
+        final MemorySegment request = allocate(CpgMessages.EXTENDED_JOIN_LENGTH);
+        CpgMessages.putJoin(request, 0, bytes(group), pid, 0);
+        RequestHeader.put(request, 0, CpgMessages.JOIN, CpgMessages.EXTENDED_JOIN_LENGTH);
+        Marshal.putLong(request, CpgMessages.JOIN_INCARNATION, incarnation);
+        hasIncarnation = true;
         return error(call(request));
     }
 
@@ -159,7 +169,7 @@ final class CpgClient {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static String text(final MemorySegment event) {
+    private String text(final MemorySegment event) {
         if (ResponseHeader.id(event, 0) == CpgMessages.RING_END_EVENT) {
             return "ring end";
         }
@@ -175,7 +185,8 @@ final class CpgClient {
                 final int members = Marshal.getInt(event, CpgMessages.CONFIGURATION_MEMBERS);
                 final int joined = Marshal.getInt(event, CpgMessages.CONFIGURATION_JOINED);
                 final int left = Marshal.getInt(event, CpgMessages.CONFIGURATION_LEFT);
-                if (event.byteSize() != CpgMessages.configurationLength(members + joined + left)) {
+                final int count = members + joined + left;
+                if (event.byteSize() != CpgMessages.configurationLength(count) + (hasIncarnation ? 8L * count : 0)) {
                     throw new AssertionError("wrong length: " + event.byteSize());
                 }
                 yield group + " members" + records(event, 0, members, false) + " left"
@@ -220,12 +231,17 @@ final class CpgClient {
         return text.toString();
     }
 
-    private static String records(final MemorySegment event, final int first, final int count, final boolean reasons) {
+    private String records(final MemorySegment event, final int first, final int count, final boolean reasons) {
         final List<String> texts = new ArrayList<>();
+        final long incarnations =
+                CpgMessages.configurationLength(Marshal.getInt(event, CpgMessages.CONFIGURATION_MEMBERS)
+                        + Marshal.getInt(event, CpgMessages.CONFIGURATION_JOINED)
+                        + Marshal.getInt(event, CpgMessages.CONFIGURATION_LEFT));
         for (int i = first; i < first + count; i++) {
             final long offset = CpgMessages.CONFIGURATION_RECORDS + (long) i * CpgMessages.RECORD_LENGTH;
             final int reason = CpgMessages.recordReason(event, offset);
             texts.add(CpgMessages.recordNodeId(event, offset) + ":" + CpgMessages.recordPid(event, offset)
+                    + (hasIncarnation ? "#" + Marshal.getLong(event, incarnations + 8L * i) : "")
                     + (reasons ? "/" + reason : ""));
             if (!reasons && reason != 0) {
                 throw new AssertionError("member with a reason: " + reason);

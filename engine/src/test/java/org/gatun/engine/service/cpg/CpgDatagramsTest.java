@@ -59,17 +59,17 @@ final class CpgDatagramsTest {
 
     @Test
     void shouldDropInvalidDatagramsOfPeers() {
-        final MemorySegment bytes = CpgClient.allocate(144 + CpgMessages.DATAGRAM_MAX + 1);
+        final MemorySegment bytes = CpgClient.allocate(152 + CpgMessages.DATAGRAM_MAX + 1);
         Marshal.putInt(bytes, 0, CpgService.ID);
         Marshal.putInt(bytes, 4, 100);
         Marshal.putCpgName(bytes, 8, CpgClient.bytes("g"));
-        for (final int length : new int[] {0, 3, 143, 144, (int) bytes.byteSize()}) {
+        for (final int length : new int[] {0, 3, 151, 152, (int) bytes.byteSize()}) {
             two.manager().onDatagram(1, bytes.asSlice(0, length), 0, length);
         }
-        for (final int field : new int[] {0, 4, 8}) {
-            final MemorySegment damaged = CpgClient.allocate(144).copyFrom(bytes.asSlice(0, 144));
+        for (final int field : new int[] {0, 4, 8, 144}) {
+            final MemorySegment damaged = CpgClient.allocate(152).copyFrom(bytes.asSlice(0, 152));
             Marshal.putInt(damaged, field, -1);
-            two.manager().onDatagram(1, damaged, 0, 144);
+            two.manager().onDatagram(1, damaged, 0, 152);
         }
         assertEquals(List.of("datagram 1:100 "), receiver.events());
     }

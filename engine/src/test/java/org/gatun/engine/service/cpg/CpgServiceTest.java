@@ -294,7 +294,7 @@ final class CpgServiceTest {
         ring.run();
         final CpgClient first = joined(one, 1, "g0");
         for (int i = 1; i < CpgExecMessages.LOCAL_MEMBERS_MAX; i++) {
-            assertEquals(CsError.OK, new CpgClient(one, 1).join("g" + i, 0));
+            assertEquals(CsError.OK, new CpgClient(one, 1).joinAs("g" + i, i));
         }
         final CpgClient late = new CpgClient(one, 2);
         assertEquals(CsError.TOO_MANY_GROUPS, late.join("g0"));
