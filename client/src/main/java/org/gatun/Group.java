@@ -11,7 +11,10 @@ import java.nio.charset.StandardCharsets;
 public interface Group extends AutoCloseable {
     String name();
 
-    /** Returns this process's identity in the group. */
+    /**
+     * Returns this process's identity in the group. It changes only if the node gets another id, or switches between
+     * Gatun and C corosync; see {@link Member}.
+     */
     Member self();
 
     /**

@@ -1,7 +1,11 @@
 package org.gatun;
 
 /**
- * A process that is a member of a group.
+ * A process that is a member of a group. Each {@link Gatun#join} creates a new member, which differs from all earlier
+ * ones even if the process id is the same. It stays the same across partitions and restarts of the engine.
+ *
+ * <p>That needs this library and a Gatun engine. A C program, and any member on a node with C corosync, has the
+ * incarnation 0. A process on such a node sees 0 for all members, including itself.
  *
  * @param nodeId the id of its node, unsigned
  * @param pid the process id that it supplied when joining
@@ -14,16 +18,21 @@ public record Member(int nodeId, int pid, long incarnation) implements Comparabl
         this(nodeId, pid, 0);
     }
 
-    /** Compares by node id and then by process id, which gives the same order on all nodes. */
+    /** Compares by node id, process id and incarnation, which gives the same order on all nodes. */
     @Override
     public int compareTo(final Member other) {
         final int byNode = Integer.compareUnsigned(nodeId, other.nodeId);
-        return byNode != 0 ? byNode : Integer.compareUnsigned(pid, other.pid);
+        final int byProcess = byNode != 0 ? byNode : Integer.compareUnsigned(pid, other.pid);
+        return byProcess != 0 ? byProcess : Long.compareUnsigned(incarnation, other.incarnation);
     }
 
-    /** Returns the node id and process id, such as {@code 1/4711}. */
+    /**
+     * Returns the node id, the process id and, unless it is 0, the incarnation in base 36, such as
+     * {@code 1/4711#2kq0x7vd1m9ce}. Different members have different strings.
+     */
     @Override
     public String toString() {
-        return Integer.toUnsignedString(nodeId) + "/" + Integer.toUnsignedString(pid);
+        final String process = Integer.toUnsignedString(nodeId) + "/" + Integer.toUnsignedString(pid);
+        return incarnation == 0 ? process : process + "#" + Long.toUnsignedString(incarnation, Character.MAX_RADIX);
     }
 }

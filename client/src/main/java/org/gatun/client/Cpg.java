@@ -9,6 +9,7 @@ import org.gatun.ipc.CsErrorMapper;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.ipc.client.Connector;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
@@ -35,13 +36,14 @@ public final class Cpg extends ServiceClient {
 
     private final CpgEvents events;
     private final int flags;
-    private final int pid = (int) ProcessHandle.current().pid();
+    private final int pid;
     private byte @Nullable [] group;
     private boolean hasDatagrams;
 
     private Cpg(final ClientEndpoint endpoint, final CpgListener listener, final int flags) throws CsException {
         super(endpoint, "cpg", REQUEST_CAPACITY, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
         this.flags = flags;
+        pid = Connector.pidAt(endpoint);
         events = new CpgEvents(listener);
         client.setFlowControlMax(MULTICAST_FLOW_CONTROL);
     }
@@ -79,11 +81,26 @@ public final class Cpg extends ServiceClient {
      *     forever)
      */
     public CsError join(final byte[] groupName) {
+        return join(groupName, 0);
+    }
+
+    /**
+     * Joins like {@link #join(String)}, with a number that distinguishes this member from others with the same node id
+     * and pid. Unless it is 0, configuration changes report the incarnations of all members. C corosync ignores it, and
+     * reports none.
+     */
+    public CsError join(final String groupName, final long incarnation) {
+        return join(groupName.getBytes(StandardCharsets.UTF_8), incarnation);
+    }
+
+    private CsError join(final byte[] groupName, final long incarnation) {
         if (groupName.length > Marshal.CPG_NAME_TEXT_MAX) {
             return CsError.NAME_TOO_LONG;
         }
         CpgMessages.putJoin(request, 0, groupName, pid, flags);
-        final CsError error = call(CpgMessages.JOIN, CpgMessages.JOIN_LENGTH);
+        final int length = incarnation == 0 ? CpgMessages.JOIN_LENGTH : CpgMessages.EXTENDED_JOIN_LENGTH;
+        Marshal.putLong(request, CpgMessages.JOIN_INCARNATION, incarnation);
+        final CsError error = call(CpgMessages.JOIN, length);
         if (error == CsError.OK) {
             group = groupName.clone();
         }

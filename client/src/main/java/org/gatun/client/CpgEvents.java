@@ -2,6 +2,7 @@ package org.gatun.client;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,16 +114,36 @@ final class CpgEvents {
     }
 
     private void onConfiguration(final MessageReader event) throws MalformedException {
-        long offset = CpgMessages.CONFIGURATION_RECORDS;
-        final List<CpgMember> members = members(event, offset, event.getInt(CpgMessages.CONFIGURATION_MEMBERS));
-        offset += (long) members.size() * CpgMessages.RECORD_LENGTH;
-        final List<CpgMember> left = members(event, offset, event.getInt(CpgMessages.CONFIGURATION_LEFT));
-        offset += (long) left.size() * CpgMessages.RECORD_LENGTH;
-        final List<CpgMember> joined = members(event, offset, event.getInt(CpgMessages.CONFIGURATION_JOINED));
+        final int memberCount = event.getInt(CpgMessages.CONFIGURATION_MEMBERS);
+        final int leftCount = event.getInt(CpgMessages.CONFIGURATION_LEFT);
+        final int joinedCount = event.getInt(CpgMessages.CONFIGURATION_JOINED);
+        if (memberCount < 0 || leftCount < 0 || joinedCount < 0) {
+            throw event.malformed();
+        }
+        final List<CpgMember> all = records(event, (long) memberCount + leftCount + joinedCount);
+        final List<CpgMember> members = all.subList(0, memberCount);
+        final List<CpgMember> left = all.subList(memberCount, memberCount + leftCount);
+        final List<CpgMember> joined = all.subList(memberCount + leftCount, all.size());
         if (!partialMessages.isEmpty()) {
             left.forEach(member -> partialMessages.remove(new Sender(member.nodeId(), member.pid())));
         }
         listener.configurationChange(members, left, joined);
+    }
+
+    /** Decodes all records of a configuration event, with their incarnations if the engine has appended them. */
+    private static List<CpgMember> records(final MessageReader event, final long count) throws MalformedException {
+        final List<CpgMember> records =
+                members(event, CpgMessages.CONFIGURATION_RECORDS, Math.clamp(count, 0, Integer.MAX_VALUE));
+        long offset = CpgMessages.configurationLength(records.size());
+        if (event.length() != offset + count * Long.BYTES) {
+            return records;
+        }
+        final List<CpgMember> complete = new ArrayList<>();
+        for (final CpgMember record : records) {
+            complete.add(new CpgMember(record.nodeId(), record.pid(), event.getLong(offset), record.reason()));
+            offset += Long.BYTES;
+        }
+        return List.copyOf(complete);
     }
 
     static List<CpgMember> members(final MessageReader message, final long offset, final int count)

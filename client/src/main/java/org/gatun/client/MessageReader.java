@@ -40,6 +40,10 @@ final class MessageReader {
         return new MalformedException(operation);
     }
 
+    int length() {
+        return length;
+    }
+
     MemorySegment segment() {
         return segment;
     }

@@ -3,6 +3,7 @@ package org.gatun.session;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -31,12 +32,13 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.RingId;
+import org.gatun.ipc.client.Connector;
 import org.gatun.spi.DatagramGroup;
 import org.gatun.spi.DatagramListener;
 
 /** A group membership that rejoins automatically after an engine restart. */
 final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
-    private static final int PID = (int) ProcessHandle.current().pid();
+    private static final SecureRandom RANDOM = new SecureRandom();
     /** Initial backoff under backpressure, which ends either at the next token visit or much later. */
     private static final long MIN_BACKOFF_NS = TimeUnit.MICROSECONDS.toNanos(20);
 
@@ -53,6 +55,7 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
     private final String name;
     private final DeliveryGuarantee requestedGuarantee;
     private final GroupListener listener;
+    private final long incarnation = newIncarnation();
     /** Serializes requests, since a connection accepts them from one thread at a time. */
     private final ReentrantLock requests = new ReentrantLock();
     /** Number of messages sent since this process joined. Guarded by {@link #requests}. */
@@ -68,7 +71,14 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
     /** Whether the engine has reported the end of a ring, but not yet the next ring. Confined to the loop thread. */
     private boolean isBetweenRings;
 
+    /** The node id of the current connection. Confined to the loop thread. */
+    private int localNodeId;
+    /** The members that the engine reported last, which the view may not have yet. Confined to the loop thread. */
+    private List<Member> senders = List.of();
+
+    /** This member as the engine reports it, which is without the incarnation if that is C corosync. */
     private volatile Member self;
+
     private volatile View view;
     /** The ring of the last view. */
     private volatile RingId viewRing;
@@ -88,6 +98,11 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
         this.listener = listener;
     }
 
+    private static long newIncarnation() {
+        final long random = RANDOM.nextLong();
+        return random == 0 ? 1 : random;
+    }
+
     @Override
     Cpg open(final ClientEndpoint endpoint) throws CsException {
         return Cpg.open(endpoint, new CpgHandler(), true);
@@ -96,14 +111,14 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
     @Override
     void subscribe(final Cpg group) throws CsException {
         loop.engine.isUnresponsive = false;
-        self = new Member(group.localNodeId(), PID);
+        localNodeId = group.localNodeId();
         ring = null;
         change = null;
         isBetweenRings = false;
         if (listener instanceof DatagramListener) {
             enableDatagrams(group);
         }
-        final CsError error = group.join(name);
+        final CsError error = group.join(name, incarnation);
         if (error != CsError.OK) {
             // On a rejoin, the engine may still list the old connection as a member, so retry.
             throw new CsException("join", error == CsError.EXIST && view != null ? CsError.TRY_AGAIN : error);
@@ -167,15 +182,21 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
             }
         }
 
-        /** Returns the view's instance if it has one. A process may send to a group without being a member. */
+        /**
+         * Returns the sender of a message. A process may send to a group without being a member, and the engine lists
+         * only 128 members.
+         */
         private Member member(final int nodeId, final int pid) {
-            final List<Member> members = view == null ? List.of() : view.members();
-            for (int i = 0; i < members.size(); i++) {
-                if (members.get(i).nodeId() == nodeId && members.get(i).pid() == pid) {
-                    return members.get(i);
+            for (int i = 0; i < senders.size(); i++) {
+                if (is(senders.get(i), nodeId, pid)) {
+                    return senders.get(i);
                 }
             }
-            return new Member(nodeId, pid);
+            return self != null && is(self, nodeId, pid) ? self : new Member(nodeId, pid);
+        }
+
+        private static boolean is(final Member member, final int nodeId, final int pid) {
+            return member.nodeId() == nodeId && member.pid() == pid;
         }
 
         @Override
@@ -185,6 +206,11 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
                 change = new PendingChange();
             }
             change.add(members, left, joined);
+            senders = change.members;
+            joined.stream()
+                    .map(PendingChange::member)
+                    .filter(member -> is(member, localNodeId, Connector.pidAt(loop.engine.endpoint)))
+                    .forEach(member -> self = member);
             if (!change.isRingChange && !isBetweenRings && ring != null) {
                 notifyView();
             }
@@ -231,7 +257,7 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
         }
 
         private static Member member(final CpgMember record) {
-            return new Member(record.nodeId(), record.pid());
+            return new Member(record.nodeId(), record.pid(), record.incarnation());
         }
 
         private View view(final boolean isQuorate) {

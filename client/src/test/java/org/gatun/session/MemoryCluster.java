@@ -125,7 +125,16 @@ public final class MemoryCluster {
             at += CpgMessages.RECORD_LENGTH;
         }
         CpgMessages.putRecord(event, at, group.engine.nodeId, PID, reason.number());
-        members.forEach(member -> member.add(event));
+        final int length = (int) event.byteSize();
+        final int extendedLength = length + (members.size() + 1) * Long.BYTES;
+        final MemorySegment extended =
+                MemorySegment.ofArray(new byte[extendedLength]).copyFrom(event);
+        ResponseHeader.put(extended, 0, CpgMessages.CONFIGURATION_EVENT, extendedLength, CsError.OK);
+        for (int i = 0; i <= members.size(); i++) {
+            final Group listed = i < members.size() ? members.get(i) : group;
+            Marshal.putLong(extended, length + (long) i * Long.BYTES, listed.incarnation);
+        }
+        members.forEach(member -> member.add(member.incarnation == 0 ? event : extended));
     }
 
     private void endRings() {
@@ -531,6 +540,7 @@ public final class MemoryCluster {
 
     private final class Group extends FakeConnection {
         private String name;
+        private long incarnation;
         private boolean hasDatagrams;
 
         Group(final Engine engine) {
@@ -548,9 +558,11 @@ public final class MemoryCluster {
                     Marshal.putInt(respond(length), CpgMessages.LOCAL_GET_NODE_ID, engine.nodeId);
                 }
                 case CpgMessages.DATAGRAM -> sendDatagram(request);
-                case CpgMessages.JOIN ->
+                case CpgMessages.JOIN -> {
+                    incarnation = engine.isCorosync ? 0 : Marshal.getLong(request, CpgMessages.JOIN_INCARNATION);
                     respond(join(new String(
                             Marshal.getCpgName(request, CpgMessages.REQUEST_GROUP), StandardCharsets.UTF_8)));
+                }
                 case CpgMessages.LEAVE -> {
                     change(this, false, CpgReason.LEAVE);
                     respond(CsError.OK);

@@ -71,7 +71,7 @@ class SessionConnectionTest extends SessionTestBase {
             assertTrue(group.view().isQuorate());
             group.close();
             assertFalse(group.view().isQuorate());
-            assertEquals(List.of(ONE), group.view().members());
+            assertEquals(List.of(group.self()), group.view().members());
         }
     }
 

@@ -3,6 +3,7 @@ package org.gatun.session;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.Group;
+import org.gatun.Member;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CpgReason;
 import org.gatun.ipc.api.CsError;
@@ -26,11 +28,52 @@ class SessionGroupTest extends SessionTestBase {
         try (Gatun gatun = polled(engine1);
                 Group group = gatun.join("g", recorded)) {
             assertEquals(List.of("[1] +[1] -[]"), recorded.take());
-            assertEquals(ONE, group.self());
-            assertEquals(List.of(ONE), group.view().members());
+            assertEquals(new Member(1, PID, group.self().incarnation()), group.self());
+            assertNotEquals(0, group.self().incarnation());
+            assertEquals(List.of(group.self()), group.view().members());
             assertEquals(
                     Optional.of(CpgReason.JOIN),
-                    Optional.ofNullable(group.view().reasons().get(ONE)));
+                    Optional.ofNullable(group.view().reasons().get(group.self())));
+        }
+    }
+
+    @Test
+    void shouldKnowNoIncarnationsOnCorosync() {
+        engine2.actAsCorosync(true);
+        final List<Member> senders = new ArrayList<>();
+        try (Gatun gatun1 = polled(engine1);
+                Gatun gatun2 = polled(engine2)) {
+            final Group group1 = gatun1.join("g", new RecordingListener());
+            final Group group2 = gatun2.join("g", (from, _) -> senders.add(from));
+            group1.send("a");
+            pollAll(gatun1, gatun2);
+            assertEquals(new Member(2, PID), group2.self());
+            assertEquals(
+                    List.of(new Member(1, PID), group2.self()), group2.view().members());
+            assertEquals(List.of(new Member(1, PID)), senders);
+            assertEquals(List.of(group1.self(), group2.self()), group1.view().members());
+        }
+    }
+
+    @Test
+    void shouldReportARestartDuringAGapAsLeaveAndJoin() {
+        final RecordingListener recorded = new RecordingListener();
+        try (Gatun gatun1 = polled(engine1);
+                Gatun gatun2 = polled(engine2)) {
+            final Group old = gatun2.join("g", new RecordingListener());
+            final Group group = gatun1.join("g", recorded);
+            final Member self = group.self();
+            engine1.stop();
+            pollAll(gatun1);
+            old.close();
+            final Group next = gatun2.join("g", new RecordingListener());
+            engine1.start();
+            while (recorded.views.getLast().gap().isEmpty()) {
+                gatun1.poll(WAIT_TIMEOUT);
+            }
+            assertEquals(List.of(old.self()), recorded.views.getLast().left());
+            assertEquals(List.of(next.self()), recorded.views.getLast().joined());
+            assertEquals(self, group.self());
         }
     }
 
@@ -51,7 +94,9 @@ class SessionGroupTest extends SessionTestBase {
         }
         assertEquals(List.of("[1] +[1] -[]", "[1, 2] +[2] -[]", "1: a", "2: b", "1: c", "[1] +[] -[2]"), one.take());
         assertEquals(List.of("[1, 2] +[2] -[]", "1: a", "2: b", "1: c"), two.take());
-        assertEquals(CpgReason.LEAVE, one.views.getLast().reasons().get(TWO));
+        assertEquals(
+                CpgReason.LEAVE,
+                one.views.getLast().reasons().get(two.views.getFirst().joined().getFirst()));
     }
 
     @Test

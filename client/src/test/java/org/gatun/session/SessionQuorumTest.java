@@ -132,7 +132,8 @@ class SessionQuorumTest extends SessionTestBase {
             assertEquals(List.of("[1, 2] +[2] -[2]"), recorded.take());
             assertEquals(List.of(true, true, true), recorded.quorum());
             assertEquals(
-                    Map.of(TWO, CpgReason.NODE_UP), recorded.views.getLast().reasons());
+                    Map.of(recorded.views.get(1).members().getLast(), CpgReason.NODE_UP),
+                    recorded.views.getLast().reasons());
         }
     }
 

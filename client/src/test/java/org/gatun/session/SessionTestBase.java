@@ -27,8 +27,6 @@ import org.junit.jupiter.api.function.Executable;
 @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class SessionTestBase {
     static final int PID = (int) ProcessHandle.current().pid();
-    static final Member ONE = new Member(1, PID);
-    static final Member TWO = new Member(2, PID);
     static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
 
     final MemoryCluster cluster = new MemoryCluster();

@@ -84,8 +84,9 @@ class ExamplesTest {
     void shouldPrintMessagesAndViewsOfChat() {
         final Group peer = cluster.connect(1).join("chat", (_, _) -> {});
         final Member one = peer.self();
-        final Member two = new Member(2, one.pid());
         start(Chat::main, 2);
+        cluster.await(() -> peer.view().members().size() == 2);
+        final Member two = peer.view().members().getLast();
         assertEquals("now " + List.of(one, two) + ", left []", line(0).text());
         assertEquals(two + ": hello", line(1).text());
         cluster.partition(1);

@@ -37,11 +37,14 @@ record Decision(Outcome outcome, LogPosition start, Member leader) {
         final LogPosition start = LogPosition.get(buffer);
         return start == null
                 ? null
-                : new Decision(Outcome.values()[buffer.get()], start, new Member(buffer.getInt(), buffer.getInt()));
+                : new Decision(
+                        Outcome.values()[buffer.get()],
+                        start,
+                        new Member(buffer.getInt(), buffer.getInt(), buffer.getLong()));
     }
 
     int length() {
-        return start.length() + 1 + 2 * Integer.BYTES;
+        return start.length() + 1 + 2 * Integer.BYTES + Long.BYTES;
     }
 
     @SuppressWarnings("EnumOrdinal") // The ordinal is the documented encoding.
@@ -49,7 +52,8 @@ record Decision(Outcome outcome, LogPosition start, Member leader) {
         return start.put(buffer)
                 .put((byte) outcome.ordinal())
                 .putInt(leader.nodeId())
-                .putInt(leader.pid());
+                .putInt(leader.pid())
+                .putLong(leader.incarnation());
     }
 
     /**

@@ -34,7 +34,7 @@ record LogPosition(
     static final int ACTIVE = 4;
 
     /** Format version of all messages except PREPARE, and of a replica's directory. Increment it when they change. */
-    static final byte FORMAT = 8;
+    static final byte FORMAT = 9;
 
     /** Decodes a position. Returns {@code null} if it comes from a library version with another message format. */
     static LogPosition get(final ByteBuffer buffer) {

@@ -81,6 +81,7 @@ final class TransferReceiver {
                 epoch,
                 source.nodeId(),
                 source.pid(),
+                source.incarnation(),
                 id,
                 context.state().id(),
                 committed.index(),

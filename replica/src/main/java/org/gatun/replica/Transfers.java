@@ -57,7 +57,7 @@ final class Transfers {
 
     /** Handles a TRANSFER_REQUEST. This replica must have the start of the epoch. */
     void onRequest(final Member from, final ByteBuffer message) {
-        if (new Member((int) message.getLong(), (int) message.getLong()).equals(context.self)) {
+        if (new Member((int) message.getLong(), (int) message.getLong(), message.getLong()).equals(context.self)) {
             final TransferSource previous =
                     served.put(from, new TransferSource(context, epoch, start, from.nodeId(), message));
             if (previous != null) {

@@ -293,17 +293,17 @@ final class SimulatedGroup {
     }
 
     void start(final int node, final PartitionPolicy own) {
-        processes.put(node, new Process(new Member(node, nextPid++), own.voterCount(), false));
+        processes.put(node, new Process(newMember(node), own.voterCount(), false));
     }
 
     /** Starts a process whose directory may replace the one with which its node has voted. */
     void startReplacement(final int node) {
-        processes.put(node, new Process(new Member(node, nextPid++), rule.voterCount(), true));
+        processes.put(node, new Process(newMember(node), rule.voterCount(), true));
     }
 
     /** Starts a second process on a node, identified by {@code number} from then on. */
     void startSecond(final int node, final int number) {
-        processes.put(number, new Process(new Member(node, nextPid++), rule.voterCount(), false));
+        processes.put(number, new Process(newMember(node), rule.voterCount(), false));
     }
 
     /**
@@ -448,5 +448,10 @@ final class SimulatedGroup {
         } else if (process.delivered < process.order.size()) {
             process.deliver(process.order.get(process.delivered++));
         }
+    }
+
+    private Member newMember(final int node) {
+        final int pid = nextPid++;
+        return new Member(node, pid, Long.MIN_VALUE + pid);
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
@@ -64,6 +65,11 @@ class GatunTest extends MixedRing {
                         ? Optional.empty()
                         : Optional.of("expected " + expected.get() + "\nfound " + found.get()),
                 cluster()::diagnosis);
+    }
+
+    /** Returns the view of a member whose only peer is on the other kind of engine. */
+    private static List<Member> seenBy(final Member self, final Member peer) {
+        return Stream.of(self, new Member(peer.nodeId(), peer.pid())).sorted().toList();
     }
 
     /** A listener that records messages and views. */
@@ -163,7 +169,11 @@ class GatunTest extends MixedRing {
                             "totem.cluster",
                             change ->
                                     keys.add(change.key() + "=" + change.value().orElseThrow()));
-            final List<Member> both = peers.view().members();
+            // Only a member on the Gatun node has an incarnation.
+            final Member self = group.self();
+            assertEquals(kind == EngineKind.GATUN, self.incarnation() != 0);
+            assertEquals(kind == EngineKind.GATUN, peers.self().incarnation() == 0);
+            final List<Member> both = seenBy(self, peers.self());
             await("both", () -> both, () -> group.view().members());
             engine.kill();
             await(
@@ -184,6 +194,11 @@ class GatunTest extends MixedRing {
                     () -> List.of(peers.self().nodeId() + ": missed", engine.nodeId() + ": back"),
                     () -> List.copyOf(there.messages));
             await("both again", () -> both, () -> group.view().members());
+            await(
+                    "both at the peer",
+                    () -> seenBy(peers.self(), self),
+                    () -> peers.view().members());
+            assertEquals(self, group.self());
             assertTrue(there.views.getLast().isQuorate());
             assertTrue(here.views.stream().anyMatch(view -> view.gap().isPresent()));
             assertTrue(there.views.stream().noneMatch(view -> view.gap().isPresent()));
