@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.gatun.Gatun;
 import org.gatun.ipc.IpcException;
@@ -14,8 +15,9 @@ import org.gatun.session.SimulatedEndpoint;
 import org.junit.jupiter.api.function.Executable;
 
 /** The sessions and programs of one node, from the start of its host until its crash. Thread-safe. */
-final class Application implements Connector, SimulatedEndpoint {
+final class Application implements SimulatedEndpoint {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+    private static final int FIRST_PID = 1;
 
     final MemoryServer server;
 
@@ -23,16 +25,25 @@ final class Application implements Connector, SimulatedEndpoint {
     private final BiConsumer<String, Throwable> onFailure;
     private final Queue<Gatun> sessions = new ConcurrentLinkedQueue<>();
     private final Queue<Thread> programs = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger nextPid = new AtomicInteger(FIRST_PID);
+
+    /** The endpoint of one session and its replicas. */
+    private record SimulatedProcess(MemoryServer server, int pid) implements Connector {
+        @Override
+        public IpcClient connect(final String service) throws IpcException {
+            return new IpcClient(server.connect(service, pid), IpcClient.DEFAULT_MESSAGE_SIZE);
+        }
+
+        @Override
+        public boolean isClosed() {
+            return server.hasCrashed();
+        }
+    }
 
     Application(final int node, final MemoryServer server, final BiConsumer<String, Throwable> onFailure) {
         this.node = node;
         this.server = server;
         this.onFailure = onFailure;
-    }
-
-    @Override
-    public IpcClient connect(final String service) throws IpcException {
-        return new IpcClient(server.connect(service), IpcClient.DEFAULT_MESSAGE_SIZE);
     }
 
     @Override
@@ -42,7 +53,8 @@ final class Application implements Connector, SimulatedEndpoint {
 
     @Override
     public Gatun startSession(final Duration timeout, final boolean isPolledByCaller) {
-        final Gatun session = Session.start(this, server::newPoller, timeout, isPolledByCaller);
+        final Connector process = new SimulatedProcess(server, nextPid.getAndIncrement());
+        final Gatun session = Session.start(process, server::newPoller, timeout, isPolledByCaller);
         sessions.add(session);
         return session;
     }

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * it does not interpret. Thread-safe: this object's monitor guards the server, its connections and its pollers.
  */
 final class MemoryServer implements ClientServer {
-    private static final int PID = (int) ProcessHandle.current().pid();
     private static final int CONNECT_TIMEOUT_MS = 2000;
     /** The result of a connection attempt that the engine has not seen yet. */
     private static final int PENDING = 1;
@@ -138,13 +137,13 @@ final class MemoryServer implements ClientServer {
     // ---- the application's side
 
     /** Connects to a service; see {@link IpcClient#connect}. */
-    synchronized ClientChannels connect(final String service) throws IpcException {
+    synchronized ClientChannels connect(final String service, final int pid) throws IpcException {
         final String operation = "connect to service " + service + " of a simulated engine";
         final Integer serviceId = services.get(service);
         if (serviceId == null) {
             throw new IpcException(operation, -LinuxAbi.ECONNREFUSED);
         }
-        final Connection connection = new Connection(serviceId, ++lastFd);
+        final Connection connection = new Connection(serviceId, ++lastFd, pid);
         connections.put(connection.fd, connection);
         wakeEngine.run();
         await(() -> connection.accepted != PENDING || connection.isClosed, CONNECT_TIMEOUT_MS);
@@ -228,6 +227,7 @@ final class MemoryServer implements ClientServer {
 
         private final int serviceId;
         private final int fd;
+        private final int pid;
         private final Queue<MemorySegment> requests = new ArrayDeque<>();
         private final Queue<MemorySegment> responses = new ArrayDeque<>();
         private final Queue<MemorySegment> events = new ArrayDeque<>();
@@ -246,9 +246,10 @@ final class MemoryServer implements ClientServer {
         /** Confined to the engine's thread. */
         private @Nullable Object attachment;
 
-        Connection(final int serviceId, final int fd) {
+        Connection(final int serviceId, final int fd, final int pid) {
             this.serviceId = serviceId;
             this.fd = fd;
+            this.pid = pid;
         }
 
         private boolean hasWork() {
@@ -281,7 +282,7 @@ final class MemoryServer implements ClientServer {
 
         @Override
         public int pid() {
-            return PID;
+            return pid;
         }
 
         @Override

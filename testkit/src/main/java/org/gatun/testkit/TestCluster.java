@@ -29,8 +29,9 @@ import org.junit.jupiter.api.function.Executable;
  * }
  * }
  *
- * <p>The nodes are numbered from 1 and have one vote each. They are in one ring when the test begins. All share the
- * JVM's process id, so a node can have only one member in each group.
+ * <p>The nodes are numbered from 1 and have one vote each. They are in one ring when the test begins. Each
+ * connection is a process of its own, so a node can have several members in a group. As in a container, the process ids
+ * of a node count from 1, and do so again after a {@link #restart}.
  *
  * <p>The cluster runs on its own thread and in real time, so a test may block. A method that injects or ends a fault
  * skips the engines' timeouts, and returns once each partition has formed its ring. Listeners are called
