@@ -22,6 +22,9 @@ import org.gatun.client.CmapValue;
  * sessions in both cases, so a removal is right however late it is committed. Thread-safe.
  */
 final class SessionMonitor {
+    /** The engine lists only 128 members of a group, so a longer view than this may be incomplete. */
+    static final int MAX_PROCESSES = 127;
+
     private static final String TOKEN_KEY = "runtime.config.totem.token";
     private static final Duration DEFAULT_TOKEN = Duration.ofSeconds(3);
     private static final int PROBES_PER_TOKEN = 4;
@@ -72,6 +75,7 @@ final class SessionMonitor {
     private boolean isGone(final String session, final Collection<Integer> nodes) {
         final List<Member> view = members;
         return !view.contains(StoreSession.memberOf(session))
+                && view.size() <= MAX_PROCESSES
                 && 2 * countVoters(nodes, view) > nodes.size()
                 && !removing.contains(session);
     }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * earlier ones. A key or a name has 1 to 4,096 characters and no NUL; any other causes an {@link
  * IllegalArgumentException}.
  *
- * <p>Any number of processes on a node may open a store, each once. The oldest runs the node's {@link Replica} and serves
+ * <p>Up to 127 processes of the cluster may open a store, each once. The oldest on a node runs the node's {@link Replica} and serves
  * the others. When it exits, the next takes over, and pending calls still take effect exactly once. All of them therefore
  * need the same options.
  *
@@ -84,7 +84,7 @@ public final class Store implements AutoCloseable {
      * most recent copy that is left, or else empty.
      *
      * @param name the store's name, at most 114 bytes in UTF-8; its group is named {@code store.} followed by this name
-     * @throws GatunException EXIST if this process has the store open; see also {@link Gatun#replicate(String,
+     * @throws GatunException EXIST if this process has the store open; NO_RESOURCES if too many others have; see also {@link Gatun#replicate(String,
      *     org.gatun.StateMachine, ReplicaOptions)}
      */
     public static Store open(final Gatun gatun, final String name, final ReplicaOptions options) {

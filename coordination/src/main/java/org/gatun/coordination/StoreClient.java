@@ -217,6 +217,10 @@ final class StoreClient implements GroupListener {
     }
 
     private void followView(final View view) {
+        if (!started.isDone() && view.members().size() > SessionMonitor.MAX_PROCESSES) {
+            throw new GatunException(
+                    name + " is already open in " + SessionMonitor.MAX_PROCESSES + " processes", CsError.NO_RESOURCES);
+        }
         connection = 0;
         if (takeoverNs == null) {
             takeoverNs = System.nanoTime() + (view.gap().isPresent() ? REJOIN_TIMEOUT.toNanos() : 0);

@@ -1,0 +1,146 @@
+package org.gatun.coordination;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.gatun.coordination.Request.Op;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DistributedLockTest extends StoreFixture {
+    private void awaitQueueLength(final Store store, final String name, final int length) {
+        cluster.await(() -> store.call(new Request(Op.LIST, "\0" + name + "\0", 0))
+                        .entries()
+                        .size()
+                == length);
+    }
+
+    @Test
+    void shouldServeWaitersInOrderAndForgetThoseThatGaveUp() throws Exception {
+        final Store[] stores = openAll();
+        LockGrant held = stores[1].lock("l").tryAcquire(Duration.ZERO).orElseThrow();
+        assertTrue(stores[2].lock("l").tryAcquire(Duration.ofMillis(10)).isEmpty());
+        awaitQueueLength(stores[1], "lock/l", 1);
+        final Thread interrupted =
+                Thread.startVirtualThread(() -> assertThrows(InterruptedException.class, stores[3].lock("l")::acquire));
+        awaitQueueLength(stores[1], "lock/l", 2);
+        final List<CompletableFuture<LockGrant>> waiters = new ArrayList<>();
+        for (final int node : List.of(3, 1, 2)) {
+            waiters.add(inBackground(stores[node].lock("l")::acquire));
+            awaitQueueLength(stores[1], "lock/l", 2 + waiters.size());
+        }
+        interrupted.interrupt();
+        awaitQueueLength(stores[1], "lock/l", 4);
+        assertEquals(1, stores[2].lock("l").holder().orElseThrow().nodeId());
+        while (!waiters.isEmpty()) {
+            assertTrue(waiters.stream().noneMatch(CompletableFuture::isDone));
+            held.close();
+            assertFalse(held.isHeld());
+            final LockGrant next = await(waiters.removeFirst());
+            assertTrue(next.fencingToken() > held.fencingToken());
+            held = next;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"partition", "restartEngine", "pause", "close"})
+    void shouldNotifyTheHolderAndPassTheLockOn(final String fault) throws Exception {
+        final Store[] stores = openAll();
+        final LockGrant held = stores[1].lock("l").acquire();
+        final CompletableFuture<LockGrant> waiter = inBackground(stores[2].lock("l")::acquire);
+        switch (fault) {
+            case "partition" -> cluster.partition(1);
+            case "restartEngine" -> cluster.restartEngine(1);
+            case "pause" -> cluster.pause(1);
+            default -> stores[1].close();
+        }
+        await(held.whenLost());
+        assertFalse(held.isHeld());
+        assertTrue(await(waiter).fencingToken() > held.fencingToken());
+    }
+
+    @Test
+    void shouldKeepTheLockOfAHolderInTheMajority() throws Exception {
+        final Store[] stores = openAll();
+        final LockGrant held = stores[1].lock("l").acquire();
+        final CompletableFuture<LockGrant> waiter = inBackground(stores[3].lock("l")::acquire);
+        awaitQueueLength(stores[1], "lock/l", 2);
+        cluster.partition(3);
+        awaitQueueLength(stores[1], "lock/l", 1);
+        cluster.heal();
+        awaitQueueLength(stores[3], "lock/l", 2);
+        cluster.restart(2);
+        open(2).get("ready");
+        assertTrue(held.isHeld());
+        assertFalse(waiter.isDone());
+        held.close();
+        await(waiter);
+    }
+
+    /** The processes keep their ids, as in containers. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldFreeTheLockAndRaiseTheTokenWhenAllNodesRestart(final boolean durable) throws Exception {
+        isDurable = durable;
+        final LockGrant before = openAll()[2].lock("l").acquire();
+        List.of(1, 2, 3).forEach(cluster::crash);
+        closeStores();
+        List.of(1, 2, 3).forEach(cluster::restart);
+        assertTrue(openAll()[2].lock("l").tryAcquire(TIMEOUT).orElseThrow().fencingToken() > before.fencingToken());
+    }
+
+    @Test
+    void shouldInterruptTheJobOfADeposedLeaderAndLetItCampaignAgain() throws Exception {
+        final Store[] stores = openAll();
+        final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        final CompletableFuture<Boolean> first = inBackground(() -> {
+            stores[1].election("e").run(token -> {
+                events.add("started");
+                try {
+                    Thread.sleep(Long.MAX_VALUE);
+                } finally {
+                    events.add("stopped");
+                }
+            });
+            return true;
+        });
+        assertEquals("started", events.take());
+        cluster.partition(1);
+        assertEquals("stopped", events.take());
+        try (LockGrant _ = stores[2].election("e").campaign()) {
+            cluster.heal();
+            awaitQueueLength(stores[1], "election/e", 2);
+            assertEquals(2, stores[1].election("e").leader().orElseThrow().nodeId());
+            assertTrue(events.isEmpty());
+        }
+        assertEquals("started", events.take());
+        stores[1].close();
+        assertThrows(ExecutionException.class, () -> await(first));
+        assertEquals("stopped", events.take());
+    }
+
+    @Test
+    void shouldResignWhenTheJobReturnsOrThrows() throws Exception {
+        final LeaderElection election = openAll()[1].election("e");
+        election.run(token -> {});
+        final Exception failure = new Exception("failed");
+        final Throwable thrown = assertThrows(
+                ExecutionException.class,
+                () -> election.run(token -> {
+                    throw failure;
+                }));
+        assertSame(failure, thrown.getCause());
+        assertTrue(election.leader().isEmpty());
+    }
+}
