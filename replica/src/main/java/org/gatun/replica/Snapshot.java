@@ -49,9 +49,13 @@ final class Snapshot implements AutoCloseable {
     static Snapshot of(final Path directory, final Source source) throws IOException {
         final Snapshot snapshot = new Snapshot(directory);
         try {
-            final OutputStream out = new BufferedOutputStream(snapshot.new Appender(), BUFFER_BYTES);
+            final Appender appender = snapshot.new Appender();
+            final OutputStream out = new BufferedOutputStream(appender, BUFFER_BYTES);
             source.writeTo(out);
             out.flush();
+            if (appender.failure != null) {
+                throw appender.failure;
+            }
             return snapshot;
         } catch (final IOException | RuntimeException | Error e) {
             snapshot.close();
@@ -143,14 +147,22 @@ final class Snapshot implements AutoCloseable {
     }
 
     private final class Appender extends OutputStream {
+        /** A failed write, which the source may have hidden, as a {@link java.io.PrintStream} does. */
+        private IOException failure;
+
         @Override
         public void write(final int b) throws IOException {
-            append(new byte[] {(byte) b}, 0, 1);
+            write(new byte[] {(byte) b}, 0, 1);
         }
 
         @Override
         public void write(final byte[] bytes, final int offset, final int count) throws IOException {
-            append(bytes, offset, count);
+            try {
+                append(bytes, offset, count);
+            } catch (final IOException e) {
+                failure = e;
+                throw e;
+            }
         }
     }
 
