@@ -100,6 +100,7 @@ public final class ReplicaOptions {
      * Confirms that the directory with which this node has voted is lost for good, as after the failure of a disk. The
      * replica then catches up and votes with its new directory, or without one. Set this for one start only: while it
      * is set, a volume that is not mounted goes unnoticed. It never lets the data of another state be overwritten.
+     * Unless a majority of the voters still has its directories, the state counts as lost.
      */
     public ReplicaOptions withReplacedDirectory() {
         return new ReplicaOptions(policy, directory, stallBound, startTimeout, true, skippedIndexes);

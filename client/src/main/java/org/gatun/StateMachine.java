@@ -42,7 +42,8 @@ public interface StateMachine {
     /**
      * Captures the state for a snapshot that another thread writes while further commands are applied. A machine with a
      * large state should implement this, for example with immutable data, because results on this replica wait for
-     * {@link #snapshot}. It must return quickly.
+     * {@link #snapshot}. It must return quickly. Neither {@link #apply} nor {@link #restore} may change what it has
+     * captured, because both can run before the snapshot is written.
      *
      * @return what writes the same as {@link #snapshot} would now, or by default nothing, so that {@link #snapshot} is
      *     called instead
