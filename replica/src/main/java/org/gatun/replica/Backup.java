@@ -23,14 +23,14 @@ final class Backup {
     static Supplier<Snapshot> capture(final StateMachine machine, final Path temporaryDirectory) {
         final StateMachine.SnapshotWriter detached = machine.captureSnapshot().orElse(null);
         if (detached != null) {
-            return () -> take(detached::writeTo, temporaryDirectory);
+            return () -> take(temporaryDirectory, detached::writeTo);
         }
-        final Snapshot snapshot = take(machine::snapshot, temporaryDirectory);
+        final Snapshot snapshot = take(temporaryDirectory, machine::snapshot);
         return () -> snapshot;
     }
 
     /** Returns a snapshot, which the caller must close. */
-    static Snapshot take(final Snapshot.Source source, final Path temporaryDirectory) {
+    static Snapshot take(final Path temporaryDirectory, final Snapshot.Source source) {
         try {
             return Snapshot.of(temporaryDirectory, source);
         } catch (final IOException e) {

@@ -64,12 +64,12 @@ final class GroupReplica implements Replica {
     private final Disk disk;
 
     private final ReplicaCore core;
-    /** The state machine's initial state. */
-    private final Snapshot initialState;
-
     private final ThreadedHost host;
     private final Thread timer =
             Thread.ofPlatform().name("gatun-replica-timer").daemon().unstarted(() -> runOrFail(this::tickUntilClosed));
+
+    /** The state machine's initial state, or {@code null} before {@link #load}. */
+    private volatile Snapshot initialState;
 
     private volatile DatagramGroup group;
     private boolean isStalled;
@@ -95,16 +95,6 @@ final class GroupReplica implements Replica {
             disk = options.directory().isPresent() ? ReplicaDirectory.open(temporaryDirectory, name) : null;
         } catch (final IOException e) {
             throw unusableDirectory(e);
-        }
-        try {
-            Snapshot.checkWritable(temporaryDirectory);
-            initialState = snapshotOf(machine::snapshot);
-        } catch (final IOException e) {
-            closeDisk();
-            throw unusableDirectory(e);
-        } catch (final RuntimeException | Error e) {
-            closeDisk();
-            throw e;
         }
         host = new ThreadedHost(name, this::update, this::runOrFail, (number, e) -> update(() -> refuse(number, e)));
         core = new ReplicaCore(new ReplicaContext(
@@ -139,17 +129,11 @@ final class GroupReplica implements Replica {
                 cause);
     }
 
-    private Snapshot snapshotOf(final Snapshot.Source source) {
-        try {
-            return ReplicatedLog.snapshotOf(temporaryDirectory, source);
-        } catch (final IOException e) {
-            throw new GatunException("cannot take a snapshot: " + e, CsError.FAILED_OPERATION, e);
-        }
-    }
-
-    /** Loads the directory. Blocks, and closes this replica if it fails. */
+    /** Takes the first snapshot, and loads the directory. Blocks, and closes this replica if it fails. */
     GroupReplica load() {
         try {
+            Snapshot.checkWritable(temporaryDirectory);
+            initialState = ReplicatedLog.snapshotOf(temporaryDirectory, machine::snapshot);
             synchronized (monitor) {
                 core.context.load();
             }
@@ -438,13 +422,13 @@ final class GroupReplica implements Replica {
     public void recoverFromSnapshot(final InputStream snapshot, final Duration timeout) {
         final Deadline deadline = new Deadline(timeout);
         checkMayBlock();
-        try (Snapshot raw = Backup.take(snapshot::transferTo, temporaryDirectory)) {
+        try (Snapshot raw = Backup.take(temporaryDirectory, snapshot::transferTo)) {
             // The recovery overwrites all surviving copies, so it must not begin with a snapshot that is unusable.
             final Throwable refusal = readLocal(() -> tryRestore(raw), timeout);
             if (refusal != null) {
                 throw new GatunException("cannot restore the snapshot: " + refusal, CsError.FAILED_OPERATION, refusal);
             }
-            try (Snapshot copy = snapshotOf(raw.open()::transferTo)) {
+            try (Snapshot copy = ReplicatedLog.snapshotOf(temporaryDirectory, raw.open()::transferTo)) {
                 recover(Outcome.RECOVER_FROM_SNAPSHOT, copy, deadline);
             }
         }
@@ -452,7 +436,7 @@ final class GroupReplica implements Replica {
 
     /** A query. Restores a snapshot and then the former state, and returns what the first has thrown, or {@code null}. */
     private Throwable tryRestore(final Snapshot candidate) {
-        try (Snapshot former = Backup.take(machine::snapshot, temporaryDirectory)) {
+        try (Snapshot former = Backup.take(temporaryDirectory, machine::snapshot)) {
             try {
                 machine.restore(candidate.open());
                 return null;
@@ -558,7 +542,9 @@ final class GroupReplica implements Replica {
                 core.submissions.rejectAll(monitor.reason());
                 pending = core.submissions.drainCompleted();
                 core.close();
-                initialState.close();
+                if (initialState != null) {
+                    initialState.close();
+                }
                 host.shutdown(monitor.hasFailed() ? () -> {} : core.context.store::close, this::closeDisk);
             }
         }

@@ -2,7 +2,6 @@ package org.gatun.replica;
 
 import static org.gatun.replica.ReplicaFailure.check;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,8 +41,8 @@ final class ReplicatedLog {
     }
 
     /** Returns a snapshot for {@link #reset}, which the caller must close. Its position is a placeholder. */
-    static Snapshot snapshotOf(final Path temporaryDirectory, final Snapshot.Source machineState) throws IOException {
-        return Snapshot.of(temporaryDirectory, out -> {
+    static Snapshot snapshotOf(final Path temporaryDirectory, final Snapshot.Source machineState) {
+        return Backup.take(temporaryDirectory, out -> {
             LogTail.at(LogPrefix.EMPTY).write(out);
             Applier.writeEmptyHeader(out);
             machineState.writeTo(out);
