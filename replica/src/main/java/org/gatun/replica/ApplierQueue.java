@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -130,17 +131,20 @@ final class ApplierQueue {
             final Consumer<Snapshot> onTaken,
             final Consumer<Throwable> onFailure) {
         host.run(Worker.APPLIER, () -> {
-            if (isObsolete.getAsBoolean()) {
+            final Applier.Capture capture = isObsolete.getAsBoolean() ? null : attempt(applier::capture, onFailure);
+            if (capture == null) {
                 return;
             }
-            final Applier.Capture capture;
-            try {
-                capture = applier.capture();
-            } catch (final Throwable e) {
-                report(e, onFailure);
-                return;
-            }
-            final Runnable write = () -> write(tail, capture.content(), onTaken, onFailure);
+            final Snapshot.Source content = out -> {
+                tail.write(out);
+                capture.content().writeTo(out);
+            };
+            final Runnable write = () -> {
+                final Snapshot snapshot = attempt(() -> Snapshot.of(temporaryDirectory, content), onFailure);
+                if (snapshot != null) {
+                    host.update(() -> onTaken.accept(snapshot));
+                }
+            };
             if (capture.isDetached()) {
                 host.run(Worker.SNAPSHOT, write);
             } else {
@@ -149,28 +153,15 @@ final class ApplierQueue {
         });
     }
 
-    /** Part of a task. */
-    private void write(
-            final LogTail tail,
-            final Snapshot.Source state,
-            final Consumer<Snapshot> onTaken,
-            final Consumer<Throwable> onFailure) {
-        final Snapshot snapshot;
+    /** Part of a task. Returns the result of a step of a snapshot, or reports its failure and returns {@code null}. */
+    private <T> T attempt(final Callable<T> step, final Consumer<Throwable> onFailure) {
         try {
-            snapshot = Snapshot.of(temporaryDirectory, out -> {
-                tail.write(out);
-                state.writeTo(out);
-            });
+            return step.call();
         } catch (final Throwable e) {
-            report(e, onFailure);
-            return;
+            host.warn("cannot take a snapshot", e);
+            host.update(() -> onFailure.accept(e));
+            return null;
         }
-        host.update(() -> onTaken.accept(snapshot));
-    }
-
-    private void report(final Throwable failure, final Consumer<Throwable> onFailure) {
-        host.warn("cannot take a snapshot", failure);
-        host.update(() -> onFailure.accept(failure));
     }
 
     /** Makes the task in progress end before its next command. */

@@ -100,12 +100,12 @@ final class DurableLogStore implements LogStore {
     }
 
     /**
-     * Reads the disk into an empty log, on the calling thread.
+     * Reads the disk into an empty log, on the calling thread, and queues the replay of the committed state.
      *
      * @return the header, or {@code null} if the disk is empty
      * @throws IOException if the disk cannot be read, is incomplete, or has an unknown format
      */
-    Header load(final ReplicatedLog log, final Path temporaryDirectory) throws IOException {
+    Header load(final ReplicatedLog log, final ApplierQueue applier, final Path temporaryDirectory) throws IOException {
         final List<ByteBuffer> values = new ArrayList<>();
         disk.scan(HEADER, AFTER_HEADER, value -> values.add(ByteBuffer.wrap(value)));
         if (values.isEmpty()) {
@@ -124,13 +124,13 @@ final class DurableLogStore implements LogStore {
                 require(
                         snapshot.length() == file.length && snapshot.checksum() == file.checksum,
                         "its snapshot differs");
-                log.loadSnapshot(new LogTail(
+                log.startAt(new LogTail(
                         true, file.included, LogTail.read(snapshot.open()).epochs(), List.of()));
             }
             // The committed entries may not fit the heap.
             try (Snapshot entries =
                     Snapshot.of(temporaryDirectory, out -> loadEntries(log, stored, new DataOutputStream(out)))) {
-                log.replay(snapshot == null ? null : snapshot.retain(), entries.retain());
+                applier.restore(snapshot == null ? null : snapshot.retain(), entries.retain());
             }
         }
         return stored;

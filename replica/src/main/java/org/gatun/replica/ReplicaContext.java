@@ -33,7 +33,6 @@ final class ReplicaContext {
 
     final Settings settings;
     final ReplicaHost host;
-    final LongSupplier random;
     final SubmissionTracker submissions;
     final OutcomeComparison outcomes;
     final ApplierQueue applier;
@@ -44,6 +43,7 @@ final class ReplicaContext {
 
     long ticks;
 
+    private final LongSupplier random;
     private final LogClock clock;
     /** The last vote of each voter's directory that this replica has seen. */
     private final Map<Long, Progress> votes = new HashMap<>();
@@ -100,8 +100,9 @@ final class ReplicaContext {
 
     /** Continues from the content of the disk, if there is any. Blocks, and must precede the first view. */
     void load() throws IOException {
-        final DurableLogStore.Header stored =
-                store instanceof final DurableLogStore disk ? disk.load(log, settings.temporaryDirectory()) : null;
+        final DurableLogStore.Header stored = store instanceof final DurableLogStore disk
+                ? disk.load(log, applier, settings.temporaryDirectory())
+                : null;
         if (stored != null) {
             final LogPosition position = stored.position();
             nodeId = stored.nodeId();

@@ -484,7 +484,7 @@ final class ReplicaCore {
     private void beginState() {
         final LogPrefix origin = new LogPrefix(decision.start().index(), election.epoch.id());
         switch (decision.outcome()) {
-            case RECOVER_FROM_SNAPSHOT -> context.log.reset(recovery.snapshot(), origin);
+            case RECOVER_FROM_SNAPSHOT -> context.log.install(recovery.snapshot(), LogTail.at(origin));
             case INITIALIZE, RECOVER_FROM_SURVIVOR ->
                 context.log.append(new LogEntry(context.log.length(), origin, Batch.EMPTY));
             default -> {}

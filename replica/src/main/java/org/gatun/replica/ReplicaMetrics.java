@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -54,40 +55,32 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
     @Override
     public void bindTo(final MeterRegistry registry) {
         final Tags tags = Tags.of("replica", replica.name);
+        final List<Meter> meters = new ArrayList<>();
         for (final String role : List.of("leader", "follower", "none")) {
-            add(
-                    registry,
-                    Gauge.builder("gatun.replica.role", () -> role.equals(role()) ? 1 : 0)
-                            .description("1 for the replica's current role")
-                            .tags(tags.and("role", role))
-                            .register(registry));
+            meters.add(Gauge.builder("gatun.replica.role", () -> role.equals(role()) ? 1 : 0)
+                    .description("1 for the replica's current role")
+                    .tags(tags.and("role", role))
+                    .register(registry));
         }
-        add(
-                registry,
-                Gauge.builder("gatun.replica.lag", replica::lag)
-                        .description("Committed commands that have not been applied")
-                        .tags(tags)
-                        .register(registry));
-        add(
-                registry,
-                FunctionCounter.builder("gatun.replica.stalls", replica, GroupReplica::stalls)
-                        .description("Periods in which a call had been waiting for longer than the stall bound")
-                        .tags(tags)
-                        .register(registry));
+        meters.add(Gauge.builder("gatun.replica.lag", replica::lag)
+                .description("Committed commands that have not been applied")
+                .tags(tags)
+                .register(registry));
+        meters.add(FunctionCounter.builder("gatun.replica.stalls", replica, GroupReplica::stalls)
+                .description("Periods in which a call had been waiting for longer than the stall bound")
+                .tags(tags)
+                .register(registry));
         final Timer commits = Timer.builder("gatun.replica.commit")
                 .description("Time from the submission of a command to its result")
                 .tags(tags)
                 .publishPercentileHistogram()
                 .minimumExpectedValue(MIN_LATENCY)
                 .register(registry);
-        add(registry, commits);
+        meters.add(commits);
+        removals.add(() -> meters.forEach(registry::remove));
         final LongConsumer listener = latencyNs -> commits.record(latencyNs, TimeUnit.NANOSECONDS);
         replica.commitListeners.add(listener);
         removals.add(() -> replica.commitListeners.remove(listener));
-    }
-
-    private void add(final MeterRegistry registry, final Meter meter) {
-        removals.add(() -> registry.remove(meter));
     }
 
     private String role() {

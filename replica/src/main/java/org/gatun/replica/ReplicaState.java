@@ -1,8 +1,5 @@
 package org.gatun.replica;
 
-import java.util.EnumSet;
-import java.util.Set;
-
 /**
  * The states of a {@link ReplicaCore}. Only the transitions of this table are allowed.
  *
@@ -33,8 +30,6 @@ enum ReplicaState {
     /** The replica also commits, and sends its submissions. */
     READY;
 
-    private static final Set<ReplicaState> HAVE_START = EnumSet.of(BLOCKED, VOTING, READY);
-
     boolean canEnter(final ReplicaState next) {
         return switch (next) {
             case DISCONNECTED, WITHDRAWN, ELECTING -> true;
@@ -46,6 +41,6 @@ enum ReplicaState {
 
     /** Returns whether the replica has done what the last decision asks of it, so that it can be a source. */
     boolean isCaughtUp() {
-        return HAVE_START.contains(this);
+        return this == BLOCKED || this == VOTING || this == READY;
     }
 }

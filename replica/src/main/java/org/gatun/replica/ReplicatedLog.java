@@ -40,7 +40,7 @@ final class ReplicatedLog {
         this.maxRetainedBytes = maxRetainedBytes;
     }
 
-    /** Returns a snapshot for {@link #reset}, which the caller must close. Its position is a placeholder. */
+    /** Returns a snapshot for {@link #install}, which the caller must close. Its position is a placeholder. */
     static Snapshot snapshotOf(final Path temporaryDirectory, final Snapshot.Source machineState) {
         return Backup.take(temporaryDirectory, out -> {
             LogTail.at(LogPrefix.EMPTY).write(out);
@@ -152,12 +152,8 @@ final class ReplicatedLog {
         tail.entries().forEach(this::append);
     }
 
-    /** Replaces the state with one from {@link #snapshotOf}, and forgets all entries and results. */
-    void reset(final Snapshot snapshot, final LogPrefix origin) {
-        install(snapshot, LogTail.at(origin));
-    }
-
-    private void startAt(final LogTail tail) {
+    /** Forgets all entries, and continues after those of a snapshot. Neither stores nor restores it. */
+    void startAt(final LogTail tail) {
         isPristine = false;
         base = tail.committed();
         committed = base;
@@ -168,21 +164,11 @@ final class ReplicatedLog {
         uncommitted.clear();
     }
 
-    /** Begins to load a directory that has a snapshot. */
-    void loadSnapshot(final LogTail tail) {
-        startAt(tail);
-    }
-
     /** Loads the next entry of a directory. */
     void loadEntry(final LogEntry entry, final boolean isCommitted) {
         add(entry);
         if (isCommitted) {
             commitFirst();
         }
-    }
-
-    /** Ends the load, and queues the stored snapshot, which may be {@code null}, and the committed entries after it. */
-    void replay(final Snapshot snapshot, final Snapshot entries) {
-        applier.restore(snapshot, entries);
     }
 }
