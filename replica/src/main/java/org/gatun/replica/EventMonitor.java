@@ -14,6 +14,9 @@ import org.gatun.ipc.api.CsError;
  */
 final class EventMonitor {
     private final String name;
+    /** Completes when the replica stops. Its waiters, unlike those of the lock, are not woken by each event. */
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
     private volatile boolean isClosed;
     private volatile Throwable failure;
 
@@ -26,7 +29,7 @@ final class EventMonitor {
         try {
             event.run();
         } catch (final RuntimeException | Error e) {
-            failure = e;
+            fail(e);
         }
         notifyAll();
         return failure == null;
@@ -35,12 +38,14 @@ final class EventMonitor {
     /** Stops the replica. Called in an event. */
     void fail(final Throwable cause) {
         failure = cause;
+        stopped.complete(null);
     }
 
     /** Marks the replica as closed, and returns whether it was open. */
     synchronized boolean close() {
         final boolean wasOpen = !isClosed;
         isClosed = true;
+        stopped.complete(null);
         notifyAll();
         return wasOpen;
     }
@@ -55,6 +60,12 @@ final class EventMonitor {
 
     boolean isStopped() {
         return isClosed || hasFailed();
+    }
+
+    /** Waits until the replica has stopped, and throws if it has failed. */
+    void awaitStopped(final Deadline deadline) {
+        await(stopped, deadline, () -> "it is still running");
+        checkNotFailed();
     }
 
     void checkOpen() {

@@ -524,10 +524,7 @@ final class GroupReplica implements Replica {
     @Override
     public void awaitClosed(final Duration timeout) {
         checkMayBlock();
-        monitor.awaitValue(new Deadline(timeout), () -> "it is still running", () -> {
-            monitor.checkNotFailed();
-            return monitor.isClosed() ? true : null;
-        });
+        monitor.awaitStopped(new Deadline(timeout));
     }
 
     @Override
