@@ -45,4 +45,6 @@ module org.gatun.engine {
     exports org.gatun.engine.transport to
             org.gatun.embedded,
             org.gatun.tools;
+
+    uses org.gatun.engine.log.Loggers.Provider;
 }

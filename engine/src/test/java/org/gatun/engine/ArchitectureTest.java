@@ -249,6 +249,14 @@ final class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage(CONFIG, TOTEM, TRANSPORT, SERVICE, RUNTIME);
 
+    /** Otherwise the test kit cannot keep the line out of an application's log. */
+    private static final ArchRule LOGGERS_HAVE_ONE_SOURCE = noClasses()
+            .that()
+            .resideOutsideOfPackages(LOG, "org.gatun.engine.runtime.daemon", "org.gatun.engine.runtime.logging")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("org.slf4j.(Logger|Marker)Factory");
+
     private static final ArchRule TRANSPORT_KNOWS_NO_SERVICE = noClasses()
             .that()
             .resideInAPackage(TRANSPORT)
@@ -274,6 +282,7 @@ final class ArchitectureTest {
                 EACH_FIELD_OF_THE_RING_HAS_ONE_WRITER,
                 CONFIG_USES_NO_OTHER_PART,
                 LOG_USES_NO_OTHER_PART,
+                LOGGERS_HAVE_ONE_SOURCE,
                 TRANSPORT_KNOWS_NO_SERVICE,
                 SERVICE_KNOWS_NO_SOCKET);
     }

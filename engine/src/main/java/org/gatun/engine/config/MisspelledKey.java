@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.log.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An unknown key whose name is close to that of a known one. Like C corosync, the engine stores unknown keys without
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * @param suggestion the closest known key, without a link or node number
  */
 public record MisspelledKey(String key, String location, String suggestion) {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("MAIN");
     /** Names of at least this length may differ by two edits, and shorter ones by one. */
     private static final int LONG_NAME = 6;
 

@@ -4,15 +4,15 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import org.gatun.engine.config.parser.TextFiles;
+import org.gatun.engine.log.Loggers;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.NetworkInterfaces;
 import org.gatun.natives.linux.Resolver;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Looks up host names and addresses through the C library, without caching. Thread-safe. */
 final class SystemHostResolver implements HostResolver {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("MAIN");
 
     @Override
     public String nodeName() {

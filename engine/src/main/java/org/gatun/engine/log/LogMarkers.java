@@ -1,7 +1,7 @@
 package org.gatun.engine.log;
 
 import org.slf4j.Marker;
-import org.slf4j.MarkerFactory;
+import org.slf4j.helpers.BasicMarkerFactory;
 
 /**
  * SLF4J markers for the syslog priorities that have no SLF4J level. Use each with the nearest level:
@@ -9,14 +9,17 @@ import org.slf4j.MarkerFactory;
  * priority of its level.
  */
 public final class LogMarkers {
+    /** Unlike {@code MarkerFactory}, this does not initialize SLF4J, which warns if it has no provider. */
+    private static final BasicMarkerFactory MARKERS = new BasicMarkerFactory();
+
     /** Raises an info message to priority notice. */
-    public static final Marker NOTICE = MarkerFactory.getMarker("notice");
+    public static final Marker NOTICE = MARKERS.getMarker("notice");
     /** Raises an error message to priority crit. */
-    public static final Marker CRIT = MarkerFactory.getMarker("crit");
+    public static final Marker CRIT = MARKERS.getMarker("crit");
     /** Raises an error message to priority alert. */
-    public static final Marker ALERT = MarkerFactory.getMarker("alert");
+    public static final Marker ALERT = MARKERS.getMarker("alert");
     /** Raises an error message to priority emerg. */
-    public static final Marker EMERG = MarkerFactory.getMarker("emerg");
+    public static final Marker EMERG = MARKERS.getMarker("emerg");
 
     private LogMarkers() {}
 }

@@ -2,12 +2,12 @@ package org.gatun.engine.runtime;
 
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import org.gatun.engine.log.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Collects the resources that an engine acquires, and closes them when it stops or fails to start. Not thread-safe. */
 public final class Closer implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("MAIN");
 
     private final ArrayDeque<Runnable> actions = new ArrayDeque<>();
 

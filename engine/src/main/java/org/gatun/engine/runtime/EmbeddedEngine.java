@@ -11,15 +11,15 @@ import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.log.Loggers;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.server.InProcessEndpoint;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** An engine that runs on its own threads inside an application's process. Thread-safe. */
 public final class EmbeddedEngine implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("MAIN");
 
     private final int nodeId;
     private final Thread thread;

@@ -8,6 +8,7 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
 import org.gatun.engine.runtime.stats.EngineStatistics;
@@ -40,14 +41,13 @@ import org.gatun.engine.worker.Agent;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.engine.worker.WorkerThread;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Wires together all components of one running engine. The thread that calls {@link #start} and {@link #run} runs
  * both the ring and the services. {@link #requestStop} may be called from any thread.
  */
 public final class Engine implements EngineControl {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("MAIN");
 
     private final EngineHost process;
     private final EngineEnvironment environment;

@@ -11,8 +11,8 @@ import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.log.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A parsed and validated engine configuration. Not thread-safe.
@@ -28,7 +28,7 @@ public record EngineConfiguration(
         SystemSettings system,
         GatunSettings gatun,
         TotemSettings totem) {
-    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOGGER = Loggers.get("MAIN");
 
     /**
      * Validates the configuration in the same order as corosync, and adds the derived keys, including

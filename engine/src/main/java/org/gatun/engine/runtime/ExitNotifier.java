@@ -17,13 +17,13 @@ import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkState;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Arranges for the other members to receive this engine's {@link ExitNotice} when the process exits. A thread of its
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the ring thread. No method blocks.
  */
 final class ExitNotifier {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("MAIN");
     private static final String BASH = "/bin/bash";
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_BACKOFF_NS = TimeUnit.HOURS.toNanos(1);

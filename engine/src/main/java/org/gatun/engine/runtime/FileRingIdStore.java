@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.totem.RingIdStore;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Persists the ring sequence number in the state directory, in corosync's format ({@code exec/main.c}): the file
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * a crash.
  */
 public final class FileRingIdStore implements RingIdStore {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     /** How many ring sequence numbers are reserved on disk in advance: enough for 64 membership changes. */
     private static final int RESERVE_AHEAD = 256;

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.worker.Agent;
@@ -17,7 +18,6 @@ import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.NetworkInterfaces.InterfaceAddress;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the network interface of each link, for all transports. It checks at startup, after a configuration change,
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the ring thread. After startup, the kernel is queried on a background thread.
  */
 final class InterfaceMonitor implements Agent {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
 
     private final Supplier<TotemSettings> settings;
     private final HostInterfaces host;

@@ -2,6 +2,7 @@ package org.gatun.engine.runtime;
 
 import java.lang.foreign.MemorySegment;
 import java.util.function.Consumer;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.runtime.loop.Poller;
 import org.gatun.engine.service.ClientRequestDispatcher;
@@ -16,15 +17,14 @@ import org.gatun.ipc.server.RequestRateLimit;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adapts the IPC server to the services, passing connections and requests to the {@link ClientRequestDispatcher}.
  * Confined to the ring thread.
  */
 final class IpcServerAdapter implements ClientServer, Poller.Clients {
-    private static final Logger LOG = LoggerFactory.getLogger("QB");
-    private static final Logger MAIN_LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("QB");
+    private static final Logger MAIN_LOG = Loggers.get("MAIN");
     private static final int SERVICES = 64;
     private static final int ROOT = 0;
     private static final int PID = ProcessSyscalls.getpid();

@@ -21,6 +21,7 @@ import org.gatun.engine.config.model.TotemTunables;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.runtime.loop.PeriodicAgent;
 import org.gatun.engine.service.EngineControl;
@@ -32,7 +33,6 @@ import org.gatun.engine.worker.Agent;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the effective configuration and changes it at run time, on a reload or when a client sets a {@code totem} or
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the ring thread. Disk and DNS access runs on a background thread.
  */
 final class LiveConfiguration {
-    private static final Logger LOG = LoggerFactory.getLogger("CFG");
+    private static final Logger LOG = Loggers.get("CFG");
     private static final String TOTEM_IN_PROGRESS = "config.totemconfig_reload_in_progress";
     private static final String IN_PROGRESS = "config.reload_in_progress";
     private static final String STATUS = "config.reload_status";

@@ -12,6 +12,7 @@ import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.runtime.loop.PeriodicAgent;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
@@ -19,7 +20,6 @@ import org.gatun.engine.transport.LinkState;
 import org.gatun.engine.worker.Agent;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Resolves the host names of unreachable peers again, and moves their knet links to the new addresses. It maintains
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 final class PeerAddressMonitor {
     static final long INTERVAL_NS = 1_000_000_000L;
 
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
 
     private final Supplier<TotemSettings> settings;
     private final KnetLinkStatusSource status;

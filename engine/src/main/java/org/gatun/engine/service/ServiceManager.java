@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.GroupName;
@@ -19,7 +20,6 @@ import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.message.RequestHeader;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads the services, dispatches executive messages to them, drives their synchronisation, and stops them in
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServiceManager implements TotemGroupListener {
     private static final int SERVICES_MAX = 64;
-    private static final Logger LOGGER = LoggerFactory.getLogger("SERV");
+    private static final Logger LOGGER = Loggers.get("SERV");
     private static final long STOP_DEADLINE_NS = 500_000_000L;
     /**
      * The number of token visits that shutdown waits for, so that the last messages are sent. One is not enough: a
@@ -304,8 +304,7 @@ public final class ServiceManager implements TotemGroupListener {
     }
 
     private void onSyncCompleted() {
-        LoggerFactory.getLogger("MAIN")
-                .info(LogMarkers.NOTICE, "Completed service synchronization, ready to provide service.");
+        Loggers.get("MAIN").info(LogMarkers.NOTICE, "Completed service synchronization, ready to provide service.");
         loaded().forEach(Service::releaseEvents);
         groups.synchronisationComplete();
         runtimeKeys.publishSafeDelivery(control.supportsSafeDelivery());

@@ -6,13 +6,13 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.gatun.engine.config.model.NodeIds;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.message.RequestHeader;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Synchronises the state of all services across the members after each configuration change, one service at a time.
@@ -54,7 +54,7 @@ final class Synchroniser {
     /** The round of one service. If only other members have loaded the service, its hooks do nothing. */
     private record Round(int id, String name, SyncService service) {}
 
-    private static final Logger LOGGER = LoggerFactory.getLogger("SYNC");
+    private static final Logger LOGGER = Loggers.get("SYNC");
     private static final int[] NO_NODES = {};
 
     private static final int BARRIER_ID = 0;

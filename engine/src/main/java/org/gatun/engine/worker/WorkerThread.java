@@ -6,8 +6,8 @@ import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.gatun.engine.log.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A thread that runs slow tasks in order. As an agent, it runs their callbacks on the event loop. It is started by
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * event loop never blocks. Tasks that must not delay each other need separate instances. Thread-safe.
  */
 public final class WorkerThread implements BlockingTaskExecutor, Agent {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("MAIN");
 
     private static final int SHUTDOWN_TIMEOUT_S = 2;
 

@@ -1,8 +1,8 @@
 package org.gatun.engine.config.model;
 
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A quorum setting that is invalid, dangerous or has no effect. Immutable.
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * @param text the cause and its consequence, as a phrase that follows the key
  */
 public record QuorumProblem(Level level, String key, String text) {
-    private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOGGER = Loggers.get("VOTEQ");
 
     /** The severity of a problem. */
     public enum Level {

@@ -3,6 +3,7 @@ package org.gatun.engine.runtime.loop;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.locks.LockSupport;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.ipc.queue.EventFdSignal;
 import org.gatun.natives.abi.LinuxAbi;
@@ -12,7 +13,6 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.memory.SegmentView;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The epoll instance of an engine, for the network and the clients. The upper 16 bits of a registered value identify
@@ -57,7 +57,7 @@ public final class Poller implements IoWaitStrategy {
     private static final long ERROR_LOG_INTERVAL_NS = 60_000_000_000L;
     private static final long PAUSE_AFTER_FAILURE_NS = 1_000_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("MAIN");
 
     private final Arena arena = Arena.ofShared();
     private final SegmentView events = Epoll.allocateEvents(arena, MAX_EVENTS);

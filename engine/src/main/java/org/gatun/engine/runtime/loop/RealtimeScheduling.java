@@ -14,16 +14,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.TextFiles;
+import org.gatun.engine.log.Loggers;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.MemorySyscalls;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Sets the engine's thread priorities and locks its memory, as far as the process's privileges allow. */
 public final class RealtimeScheduling {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("MAIN");
     private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
     private static final Path THREADS = Path.of("/proc/self/task");
     /** Matches a private, readable file mapping in {@code /proc/self/maps}, capturing its address range and path. */

@@ -1,10 +1,10 @@
 package org.gatun.engine.runtime.stats;
 
 import java.util.function.IntSupplier;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.runtime.loop.PeriodicAgent;
 import org.gatun.engine.worker.Agent;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks whether a network or host fault prevents the ring from forming, and logs a warning while it does. Confined to
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * @param failedSends returns the number of consecutive multicasts that the kernel rejected
  */
 public record FormationMonitor(IntSupplier gathers, IntSupplier failedSends) {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("MAIN");
     /** The interval between checks for a ring that fails to form, the same as in C corosync. */
     private static final long CHECK_INTERVAL_NS = 1_500_000_000L;
     /** The number of consecutive gather rounds above which a fault is reported. */

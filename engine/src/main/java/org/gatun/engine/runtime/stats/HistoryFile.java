@@ -19,11 +19,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import org.gatun.engine.config.parser.FileErrorFormatter;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.engine.worker.WorkerThread;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Persists a node's membership history in {@code history_NODEID}. The file has two slots, each with one line: the
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * torn one leaves the previous history. Call on the ring thread; only the worker accesses the disk.
  */
 public final class HistoryFile {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
     private static final String FORMAT = "gatun-history-1 ";
     private static final Pattern LINE = Pattern.compile(FORMAT + "(\\w+) ((\\d{1,18}) ([ -~]*))\n");
     private static final int SLOT_BYTES = 32 * 1024;

@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.totem.RingId;
@@ -12,14 +13,13 @@ import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs ring events with the same messages as C corosync, and forwards them to the {@link MembershipHistory}.
  * Confined to the ring thread.
  */
 public final class RingEventLogger implements RingEventListener {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
 
     private final MembershipHistory history;
     private final Supplier<TotemParameters> parameters;

@@ -4,17 +4,17 @@ import java.util.Locale;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.stats.SchedulingMisses;
 import org.gatun.engine.worker.Agent;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects that the ring thread was not scheduled for most of a token timeout, and reports it in the log, with the
  * cause if known, and in {@link SchedulingMisses}. Checks three times per token timeout and does not affect the ring.
  */
 public final class SchedulingMonitor implements Agent {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = Loggers.get("MAIN");
     private static final long NANOS_PER_MS = 1_000_000;
     private static final double THRESHOLD = 0.8;
     private static final int CHECKS_PER_TIMEOUT = 3;

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.LogControl;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
@@ -20,7 +21,6 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.server.ClientSession;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The cfg service (id 1): status queries, shutdown, node kill and configuration reload. Its executive messages are:
@@ -63,7 +63,7 @@ public final class CfgService extends Service {
     private static final int KILLED = 255;
 
     private static final long RETRY_NS = 5_000_000L;
-    private static final Logger LOGGER = LoggerFactory.getLogger("CFG");
+    private static final Logger LOGGER = Loggers.get("CFG");
 
     private final MessageWriter writer = new MessageWriter();
 

@@ -6,11 +6,11 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.EngineControl.CryptoPhase;
 import org.gatun.engine.service.ServiceTimers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Coordinates a cluster-wide switch to new crypto settings, so that every node can decrypt all traffic throughout. This
@@ -29,7 +29,7 @@ final class CryptoReconfiguration {
     static final long UNKNOWN_ID = 0;
 
     private static final long TIMEOUT_NS = 10_000_000_000L;
-    private static final Logger LOGGER = LoggerFactory.getLogger("CFG");
+    private static final Logger LOGGER = Loggers.get("CFG");
 
     /**
      * Phase of the switch: idle, waiting for all members to load the new settings, or waiting for all members to use

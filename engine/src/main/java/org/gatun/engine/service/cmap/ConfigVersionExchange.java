@@ -6,6 +6,7 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
@@ -15,7 +16,6 @@ import org.gatun.engine.service.SyncService;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.RingId;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges {@code totem.config_version} between nodes. A node that starts with an older configuration than the
@@ -39,7 +39,7 @@ final class ConfigVersionExchange implements SyncService {
     private static final int FUNCTION = 0;
     private static final String KEY = "totem.config_version";
     private static final String SUMMARY = "gatun.configuration";
-    private static final Logger LOGGER = LoggerFactory.getLogger("CMAP");
+    private static final Logger LOGGER = Loggers.get("CMAP");
 
     private static final int REASON = 16;
     private static final int COUNT = 24;

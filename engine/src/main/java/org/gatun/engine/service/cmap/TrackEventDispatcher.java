@@ -10,20 +10,20 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.server.ClientSession;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends cmap change events to tracking clients, in order. One change can match thousands of tracks, so events that
  * exceed the budget of one duty cycle are queued for the next. Not thread-safe.
  */
 final class TrackEventDispatcher {
-    private static final Logger LOG = LoggerFactory.getLogger("CMAP");
+    private static final Logger LOG = Loggers.get("CMAP");
     /** The time that may be spent per duty cycle on sending events, or on closing tracks, as on client requests. */
     static final long CYCLE_BUDGET_NS = 1_000_000L;
     /**

@@ -1,6 +1,7 @@
 package org.gatun.engine.service.cpg;
 
 import java.util.List;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
@@ -8,14 +9,13 @@ import org.gatun.engine.service.ServiceContext;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies delivered cpg executive messages: processes joins and leaves, and forwards multicasts to local clients.
  * Forwarding does not allocate. Not thread-safe.
  */
 final class CpgDelivery {
-    private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
+    private static final Logger LOGGER = Loggers.get("CPG");
 
     private final ServiceContext context;
     private final GroupTable groups;

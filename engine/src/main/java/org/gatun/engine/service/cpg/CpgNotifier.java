@@ -2,17 +2,17 @@ package org.gatun.engine.service.cpg;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.ResponseHeader;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Builds cpg configuration change events and sends them to local clients. Not thread-safe. */
 final class CpgNotifier {
-    private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
+    private static final Logger LOGGER = Loggers.get("CPG");
     /** Capacity of each member list in libcpg. More entries would overflow its buffer. */
     private static final int LIST_MAX = 128;
 

@@ -7,6 +7,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.stream.Stream;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.ClientRequestType;
 import org.gatun.engine.service.GroupRate;
@@ -22,7 +23,6 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.server.ClientSession;
 import org.gatun.natives.abi.LinuxAbi;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The closed process group service, cpg (id 2). A process joins a group, multicasts to it, and sees messages and
@@ -34,7 +34,7 @@ public final class CpgService extends Service {
     /** The id of the cpg service in node-to-node messages. */
     public static final int ID = 2;
 
-    private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
+    private static final Logger LOGGER = Loggers.get("CPG");
 
     private final GroupTable groups = new GroupTable();
     private final CpgEventGate gate = new CpgEventGate();

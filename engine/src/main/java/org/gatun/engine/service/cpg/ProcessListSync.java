@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.gatun.engine.config.model.NodeIds;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
@@ -17,14 +18,13 @@ import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.RequestHeader;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Synchronises the cpg process list after a membership change. Each member multicasts a down list (the nodes it lost)
  * and a join list (its local processes), then applies its own down list and all members' join lists. Not thread-safe.
  */
 final class ProcessListSync implements SyncService {
-    private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
+    private static final Logger LOGGER = Loggers.get("CPG");
 
     private final ServiceContext context;
     private final GroupTable groups;

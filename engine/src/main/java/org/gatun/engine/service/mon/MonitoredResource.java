@@ -6,13 +6,13 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.parser.LenientNumberParser;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.ResourceState;
 import org.gatun.engine.service.ResourceState.Event;
 import org.gatun.engine.service.ResourceState.State;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Polls one resource once its {@code max} key holds a number. The resource fails on the first measurement above that
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * ring thread.
  */
 final class MonitoredResource {
-    private static final Logger LOGGER = LoggerFactory.getLogger("MON");
+    private static final Logger LOGGER = Loggers.get("MON");
     private static final long PERIOD_DEFAULT_MS = 3000;
     private static final long NANOS_PER_MS = 1_000_000;
 

@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.function.DoubleSupplier;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.parser.LenientNumberParser;
+import org.gatun.engine.log.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A measurable host resource and its representation in cmap keys.
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * @param source takes a measurement, and returns 0 or less if it is unavailable
  */
 record ResourceGauge(String name, boolean isInteger, DoubleSupplier source) {
-    private static final Logger LOGGER = LoggerFactory.getLogger("MON");
+    private static final Logger LOGGER = Loggers.get("MON");
     private static final int PER_CENT = 100;
 
     /** Measures the 15-minute load average: the number of processes that are runnable or waiting for disk I/O. */

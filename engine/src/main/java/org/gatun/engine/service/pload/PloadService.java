@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Locale;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
@@ -12,7 +13,6 @@ import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.ipc.message.RequestHeader;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The pload load generator (service id 4). Setting a cmap key starts it on all nodes. Each node multicasts as fast as
@@ -38,7 +38,7 @@ public final class PloadService extends Service {
     private static final int START_SIZE = 20;
     private static final int START_LENGTH = 24;
 
-    private static final Logger LOGGER = LoggerFactory.getLogger("PLOAD");
+    private static final Logger LOGGER = Loggers.get("PLOAD");
     private static final String KEYS = "pload.";
     private static final String CONSENT = "i_totally_understand_pload_will_crash_my_cluster_and_kill_corosync_on_exit";
     private static final long COUNT_DEFAULT = 1_500_000;

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
@@ -21,7 +22,6 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.QuorumMessages;
 import org.gatun.ipc.server.ClientSession;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The quorum service (id 3): reports the quorum provider's state and the membership to clients. Confined to the ring
@@ -31,7 +31,7 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
     /** The id of the quorum service, as in C corosync. */
     public static final int ID = 3;
 
-    private static final Logger LOGGER = LoggerFactory.getLogger("QUORUM");
+    private static final Logger LOGGER = Loggers.get("QUORUM");
     private static final int[] NONE = {};
 
     private final ArrayDeque<ClientSession> trackers = new ArrayDeque<>();

@@ -11,9 +11,9 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.gatun.engine.config.parser.FileErrorFormatter;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Persists the highest expected votes ever seen across restarts, in the file {@code ev_tracking} of the state
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * is unusable, the value is kept in memory only. Confined to the ring thread.
  */
 final class ExpectedVotesFile {
-    private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOGGER = Loggers.get("VOTEQ");
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     private final BlockingTaskExecutor background;

@@ -2,6 +2,7 @@ package org.gatun.engine.service.votequorum;
 
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.QuorumSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.RingIdCodec;
@@ -12,14 +13,13 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
 import org.gatun.ipc.server.ClientSession;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This node's quorum device: its registration, vote and timeouts, and the requests and messages that change them.
  * Confined to the ring thread.
  */
 final class Qdevice {
-    private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOGGER = Loggers.get("VOTEQ");
     private static final long MS = 1_000_000L;
 
     private final QuorumCalculator count;

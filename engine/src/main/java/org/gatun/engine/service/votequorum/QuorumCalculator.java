@@ -10,17 +10,17 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The votequorum arithmetic: computes the votes required for quorum and whether this partition has them. Sends and
  * receives no messages. Confined to the ring thread.
  */
 final class QuorumCalculator {
-    private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOGGER = Loggers.get("VOTEQ");
 
     /** Notified of changes caused by a recalculation. */
     interface Listener {

@@ -10,6 +10,7 @@ import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
@@ -20,7 +21,6 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
 import org.gatun.ipc.server.ClientSession;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The votequorum service (id 5): the quorum provider that decides by counting votes. Confined to the ring thread.
@@ -29,7 +29,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     /** The id of the votequorum service in node-to-node messages. */
     public static final int ID = 5;
 
-    private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
+    private static final Logger LOGGER = Loggers.get("VOTEQ");
     private static final long MS = 1_000_000L;
     private static final int STOP_PRIORITY = 2;
 

@@ -5,17 +5,17 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import org.gatun.engine.log.Loggers;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.HostSyscalls;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Accesses the real host's watchdog device and reboot system call. */
 final class LinuxWatchdogHardware implements WatchdogHardware {
-    private static final Logger LOGGER = LoggerFactory.getLogger("WD");
+    private static final Logger LOGGER = Loggers.get("WD");
 
     @Override
     public boolean isWritable(final String path) {

@@ -1,16 +1,16 @@
 package org.gatun.engine.service.wd;
 
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.ServiceTimers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends keep-alives to the watchdog device, if there is one, twice per timeout period, until {@link #allowExpiry} is
  * called.
  */
 final class WatchdogKeepAlive {
-    private static final Logger LOGGER = LoggerFactory.getLogger("WD");
+    private static final Logger LOGGER = Loggers.get("WD");
     private static final long NANOS_PER_MS = 1_000_000;
     private static final long MS_PER_S = 1000;
 

@@ -6,6 +6,7 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.KeySubscription;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.ResourceState;
 import org.gatun.engine.service.ResourceState.Event;
 import org.gatun.engine.service.ResourceState.State;
@@ -13,7 +14,6 @@ import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.api.CsError;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Supervises a resource under {@code resources.TYPE.NAME.} for as long as its {@code state} key exists. The resource
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>As in corosync, {@code poll_period} is read only when the resource is created. Confined to the ring thread.
  */
 final class WatchedResource {
-    private static final Logger LOGGER = LoggerFactory.getLogger("WD");
+    private static final Logger LOGGER = Loggers.get("WD");
     private static final long PERIOD_DEFAULT_MS = 6000;
     private static final long NANOS_PER_MS = 1_000_000;
 

@@ -5,10 +5,10 @@ import java.util.regex.Pattern;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The watchdog service (id 7): keeps the watchdog device alive while the supervised resources are healthy. A resource's
@@ -20,7 +20,7 @@ public final class WdService extends Service {
     /** The id of the watchdog service, as in C corosync. */
     public static final int ID = 7;
 
-    private static final Logger LOGGER = LoggerFactory.getLogger("WD");
+    private static final Logger LOGGER = Loggers.get("WD");
     private static final String DEVICE = "resources.watchdog_device";
     private static final String TIMEOUT = "resources.watchdog_timeout";
     private static final int TIMEOUT_DEFAULT_S = 6;

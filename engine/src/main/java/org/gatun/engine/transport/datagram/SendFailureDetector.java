@@ -2,10 +2,10 @@ package org.gatun.engine.transport.datagram;
 
 import java.util.function.LongSupplier;
 import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.log.Loggers;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports the destinations for which the kernel has refused every datagram for two seconds. It judges each by itself,
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the ring thread. Allocates once in two seconds per failing destination.
  */
 public final class SendFailureDetector {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
     private static final long MIN_DURATION_NS = 2_000_000_000L;
     /** Sends may be seconds apart, so fewer refusals may be chance. */
     private static final int MIN_REFUSALS = 3;

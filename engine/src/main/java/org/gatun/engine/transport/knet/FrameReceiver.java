@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.net.InetSocketAddress;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.totem.TransportListener.ReceiveBuffer;
@@ -26,7 +27,6 @@ import org.gatun.engine.transport.knet.link.PeerLink;
 import org.gatun.engine.transport.knet.session.SessionManager;
 import org.gatun.natives.memory.SegmentView;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decrypts and validates received datagrams, then dispatches messages to a listener and control frames to the
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * thread.
  */
 final class FrameReceiver {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = Loggers.get("KNET");
     /** Number of undecryptable datagrams before an error is logged. A few are normal during key rotation. */
     private static final int DECRYPT_FAILURE_LOG_THRESHOLD = 16;
 

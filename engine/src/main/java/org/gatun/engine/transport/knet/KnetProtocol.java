@@ -10,6 +10,7 @@ import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.TransportControl;
@@ -36,7 +37,6 @@ import org.gatun.engine.transport.knet.port.DatagramNetwork;
 import org.gatun.engine.transport.knet.session.SessionManager;
 import org.gatun.natives.memory.SegmentView;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One node of the knet protocol, driven by {@link #onDatagram}, {@link #doWork} and the ring's sends. Any of these may
@@ -53,7 +53,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
         void onMessage(int channel, MemorySegment bytes, long offset, int length);
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
     /** The retry period under back pressure: no event signals that an interface queue has drained. */
     private static final long RESUME_NS = 1_000_000L;
     /** Keeps {@link #pendingAddressChanges} within the size limit of a cmap value. */

@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.knet.KnetHandle;
@@ -12,14 +13,13 @@ import org.gatun.natives.knet.KnetLog;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Forwards the messages in libknet's log pipe to the logger, on a dedicated thread. The ring thread cannot do this:
  * when the pipe is full, libknet's threads wait while holding locks that the ring thread may need.
  */
 final class KnetLogReader implements AutoCloseable {
-    private static final Logger KNET_LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger KNET_LOG = Loggers.get("KNET");
     private static final int MESSAGES = 64;
 
     private final int readFd;

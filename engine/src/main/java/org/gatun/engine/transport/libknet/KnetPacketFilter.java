@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
@@ -22,7 +23,6 @@ import org.gatun.natives.linux.SocketFilter;
 import org.gatun.natives.linux.SocketFilter.ProgramBuilder;
 import org.gatun.natives.linux.Sockets;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A BPF socket filter that protects libknet 1.25 from malformed packets. That version copies fragments to unchecked
@@ -47,7 +47,7 @@ final class KnetPacketFilter {
     /** The compression model that libknet decompresses with the context of the locally configured model. */
     static final String ZSTD_MODEL = "zstd";
 
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
 
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
     /** Length of the UDP header, which a socket filter sees before the payload. */

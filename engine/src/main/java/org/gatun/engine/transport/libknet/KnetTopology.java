@@ -9,13 +9,13 @@ import java.util.Map;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.linux.Errno;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles libknet's hosts and links with the configuration. A failed libknet call is logged and does not stop the
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * exponential backoff. Confined to the ring thread, except for {@link #links()}.
  */
 final class KnetTopology {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
 
     private static final int GLOBAL_SCOPE = 2;
     private static final long RETRY_NS = 1_000_000_000L;

@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.nozzle.EthernetFrame;
@@ -12,14 +13,13 @@ import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.knet.KnetListener;
 import org.gatun.natives.linux.Errno;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The libknet callbacks: determines each message's destination from its bytes, and queues libknet's notifications for
  * the ring thread. Runs on libknet's threads and never blocks.
  */
 final class LibknetCallbacks implements KnetListener {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
 
     /** Stops using a data descriptor that has failed. Called on the ring thread. */
     interface FailureHandler {

@@ -2,15 +2,15 @@ package org.gatun.engine.transport.libknet;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.model.CryptoSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.linux.Errno;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Key rotation for libknet, which alternates between the library's two crypto configuration slots. */
 final class LibknetKeyRotation implements KeyRotation {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
     private static final int FIRST = 1;
     private static final int BOTH = 3;
     private static final int NONE = -1;

@@ -8,6 +8,7 @@ import java.util.Objects;
 import org.gatun.engine.config.model.KnetSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLinkStatusSource;
@@ -24,7 +25,6 @@ import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * {@code transport: knet} through libknet, configured as C corosync does for wire compatibility. Frames are sent and
@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * view.
  */
 public final class LibknetTransport implements RingTransport {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
-    private static final Logger KNET_LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = Loggers.get("TOTEM");
+    private static final Logger KNET_LOG = Loggers.get("KNET");
     private static final long FIRST_REPORT_NS = 100_000_000L;
 
     private final Arena arena = Arena.ofShared();

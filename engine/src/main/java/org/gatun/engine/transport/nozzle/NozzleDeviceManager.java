@@ -1,13 +1,13 @@
 package org.gatun.engine.transport.nozzle;
 
 import org.gatun.engine.config.model.NozzleSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.worker.WorkerThread;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.nozzle.NozzleDevice;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages the TAP device of the {@code nozzle} section, whose Ethernet frames travel over the knet links on a separate
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * methods except {@link #close} return immediately.
  */
 public final class NozzleDeviceManager {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
 
     private final WorkerThread thread = new WorkerThread("nozzle");
     private final NozzleCarrier carrier;

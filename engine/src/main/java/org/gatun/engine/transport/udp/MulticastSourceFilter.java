@@ -6,10 +6,10 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.NodeIds;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drops multicasts of hosts that use the node ID of a configured node, such as those of another cluster on the same
@@ -35,7 +35,7 @@ final class MulticastSourceFilter {
         DUPLICATE
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
     private static final long LOG_INTERVAL_NS = 60_000_000_000L;
     private static final int CLAIMS_MAX = 2 * NodeIds.MAX;
 

@@ -12,6 +12,7 @@ import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.TransportListener;
@@ -29,7 +30,6 @@ import org.gatun.engine.transport.udp.MemberTable.Member;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Base class of the {@code udpu} and {@code udp} transports: batched I/O, the member table, and the opening and closing
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * blocking the thread. Once the sockets have been open, retries continue every second indefinitely.
  */
 public abstract class SocketTransport implements RingTransport {
-    static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    static final Logger LOG = Loggers.get("TOTEM");
 
     private static final long MS = 1_000_000L;
     private static final long FIRST_CHECK_NS = 100 * MS;

@@ -4,17 +4,17 @@ import java.security.GeneralSecurityException;
 import java.util.function.Consumer;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.SessionSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.natives.crypto.CryptoProvider;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the newest crypto settings and, during key rotation, the previous ones. Confined to the ring thread,
  * except for {@link #prepare}.
  */
 public final class KeyRing implements KeyRotation {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
 
     /** libknet has two crypto configuration slots, whose index appears in the log. */
     private static final int LAST_INDEX = 2;

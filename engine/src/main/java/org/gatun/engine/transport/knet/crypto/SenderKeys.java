@@ -1,12 +1,12 @@
 package org.gatun.engine.transport.knet.crypto;
 
 import java.util.function.Consumer;
+import org.gatun.engine.log.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** This node's current session key and, during a rekey, the next one. Confined to the ring thread. */
 public final class SenderKeys {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = Loggers.get("KNET");
 
     private final Consumer<byte[]> random;
     private final HandshakeExecutor executor;

@@ -4,16 +4,16 @@ import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
 import org.gatun.natives.crypto.CryptoPolicy;
 import org.gatun.natives.crypto.CryptoProvider;
 import org.gatun.natives.crypto.OpensslCrypto;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Selects the implementation of ciphers and MACs. Thread-safe. */
 public final class CryptoProviders {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
 
     /** A separate class, so that the library's thousands of classes are loaded only when it is selected. */
     private static final class BouncyCastle {

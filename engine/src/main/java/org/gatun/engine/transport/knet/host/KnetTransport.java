@@ -7,6 +7,7 @@ import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.RingTransport;
@@ -17,11 +18,10 @@ import org.gatun.engine.transport.nozzle.NozzleDeviceManager;
 import org.gatun.engine.worker.WorkerThread;
 import org.gatun.natives.crypto.CryptoProvider;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** {@code transport: knet} without libknet: {@link KnetProtocol} on UDP sockets. Confined to the ring thread. */
 public final class KnetTransport extends KnetProtocol implements RingTransport {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
 
     private final Arena arena;
     private final UdpNetwork network;

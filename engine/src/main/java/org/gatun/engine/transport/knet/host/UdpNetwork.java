@@ -3,6 +3,7 @@ package org.gatun.engine.transport.knet.host;
 import java.lang.foreign.Arena;
 import java.util.Arrays;
 import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SendFailureDetector;
@@ -12,11 +13,10 @@ import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.port.DatagramNetwork;
 import org.gatun.engine.transport.knet.port.DatagramPort;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The kernel's UDP sockets for all links of a node. Confined to the ring thread. */
 final class UdpNetwork implements DatagramNetwork {
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
     private static final long BIND_RETRY_NS = 1_000_000_000L;
 
     final SendFailureDetector sendFailures = new SendFailureDetector(System::nanoTime);

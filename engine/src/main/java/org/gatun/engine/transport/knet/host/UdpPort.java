@@ -6,6 +6,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.DatagramBatch;
 import org.gatun.engine.transport.SendResult;
 import org.gatun.engine.transport.UdpEndpoint;
@@ -19,7 +20,6 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.Sockets;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The UDP socket of one address of a link. It is reused after it has been closed, because its native memory lives as
@@ -29,7 +29,7 @@ final class UdpPort implements DatagramPort {
     /** The socket buffer size that libknet requests, in bytes. */
     static final int BUFFER = 8 << 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final Logger LOG = Loggers.get("TOTEM");
 
     private final BatchSender sending;
     private final SendFailureDetector detector;

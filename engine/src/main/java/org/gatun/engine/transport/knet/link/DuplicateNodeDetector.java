@@ -1,12 +1,12 @@
 package org.gatun.engine.transport.knet.link;
 
 import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects two processes that use the same node id and address, such as a cloned virtual machine, from the pings and
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Confined to the ring thread.
  */
 final class DuplicateNodeDetector {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = Loggers.get("KNET");
     private static final long NANOS_PER_S = 1_000_000_000L;
     /** A timestamp that goes back by this many seconds may come from a new process. */
     private static final long CLOCK_REGRESSION_S = 3;

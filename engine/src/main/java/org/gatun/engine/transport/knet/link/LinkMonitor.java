@@ -4,19 +4,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.KnetSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.SendResult;
 import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The heartbeat: exchanges pings and pongs, applies and logs changes of {@link LinkHealth}, and schedules the {@link
  * MtuProber}. Confined to the ring thread.
  */
 public final class LinkMonitor {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = Loggers.get("KNET");
     private static final long IDLE_NS = 1_000_000_000L;
 
     private final LinkTable table;

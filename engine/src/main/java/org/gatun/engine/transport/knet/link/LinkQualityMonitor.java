@@ -1,9 +1,9 @@
 package org.gatun.engine.transport.knet.link;
 
 import java.util.StringJoiner;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts a {@link LinkMeasurement} on suspicion, and applies and logs the ratings. Without suspicion it sends nothing.
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 public final class LinkQualityMonitor {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = Loggers.get("KNET");
     /** Limits the cost of spurious hints. In a large cluster the interval is twice the time that a screening takes. */
     private static final long HINT_INTERVAL_NS = 400_000_000L;
 

@@ -2,19 +2,19 @@ package org.gatun.engine.transport.knet.link;
 
 import java.util.List;
 import org.gatun.engine.config.model.KnetSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.SendResult;
 import org.gatun.engine.transport.knet.crypto.FrameCrypto;
 import org.gatun.engine.transport.knet.crypto.KeyRing;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link PathMtuDiscovery} and the {@link BlackHoleDetector} of each link and applies their results. Confined
  * to the ring thread.
  */
 public final class MtuProber {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = Loggers.get("KNET");
     private static final long NANOS_PER_S = 1_000_000_000L;
 
     private final LinkTable table;

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves one link to the addresses of a reloaded configuration while it carries traffic. A <i>path</i> is a local and a
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: RFC 9000, sections 8.2 and 9. Confined to the ring thread.
  */
 public final class PathMigration {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = Loggers.get("KNET");
     private static final long WARNING_NS = 3_000_000_000L;
     private static final long NEVER = Long.MAX_VALUE;
 

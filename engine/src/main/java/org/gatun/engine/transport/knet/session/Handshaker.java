@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.transport.knet.crypto.FrameSealer;
 import org.gatun.engine.transport.knet.crypto.HandshakeExecutor;
@@ -22,7 +23,6 @@ import org.gatun.engine.transport.knet.link.PeerLink;
 import org.gatun.engine.transport.knet.link.RetransmitTimer;
 import org.gatun.engine.transport.noise.NoiseHandshake;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fetches the peers' session keys and hands out this node's. A handshake transfers the keys of one node, the responder,
@@ -62,7 +62,7 @@ final class Handshaker {
     static final int INITIATION_LENGTH =
             KeyExchangeFrame.MESSAGE + NoiseHandshake.OVERHEAD + ClusterIdentity.ENCODED_LENGTH;
 
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = Loggers.get("KNET");
     /** Rejects all initiations of a peer that has had no offer. */
     private static final long NOT_OFFERED = Long.MAX_VALUE;
 

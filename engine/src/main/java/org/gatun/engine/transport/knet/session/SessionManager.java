@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.transport.knet.crypto.FrameSealer;
 import org.gatun.engine.transport.knet.crypto.HandshakeExecutor;
@@ -25,7 +26,6 @@ import org.gatun.engine.transport.knet.link.LinkMonitor;
 import org.gatun.engine.transport.knet.link.LinkTable;
 import org.gatun.engine.transport.knet.link.PeerLink;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Establishes and ends the sessions, decides which frames of a peer are admitted, and replaces this node's key. {@code
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * only during a handshake.
  */
 public final class SessionManager {
-    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final Logger LOG = Loggers.get("KNET");
     private static final long NANOS_PER_MS = 1_000_000L;
     private static final long NANOS_PER_S = 1_000_000_000L;
     /** Timeouts are counted in ticks, so that a pause of this process does not make them expire. */
