@@ -5,7 +5,7 @@
   <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>1.0.0-rc1</version></parent>
   <artifactId>gatun-testkit</artifactId>
   <name>gatun-testkit</name>
-  <description>A JUnit 5 extension that runs a cluster in one JVM, with partitions, crashes and pauses</description>
+  <description>A JUnit 5 extension that runs a cluster in one JVM, with partitions, crashes, pauses and disk faults</description>
   <dependencies>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-client</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-sim</artifactId><version>${project.version}</version></dependency>

@@ -1,5 +1,6 @@
 package org.gatun.session;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.ServiceLoader;
@@ -19,10 +20,11 @@ import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.StateMachine;
 import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.spi.DiskGate;
 import org.gatun.spi.ReplicaProvider;
 
 /** The implementation of {@link Gatun}. */
-public final class Session implements Gatun {
+public final class Session implements Gatun, DiskGate {
     private final Supplier<EventPoller> pollers;
     private final EventLoop loop;
     private final SessionKeys keys;
@@ -99,6 +101,13 @@ public final class Session implements Gatun {
         } catch (final RuntimeException | Error e) {
             release.run();
             throw e;
+        }
+    }
+
+    @Override
+    public void beforeWrite() throws IOException {
+        if (loop.engine.endpoint instanceof final DiskGate simulated) {
+            simulated.beforeWrite();
         }
     }
 

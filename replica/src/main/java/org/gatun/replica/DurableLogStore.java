@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -331,6 +332,8 @@ final class DurableLogStore implements LogStore {
         host.run(worker, () -> {
             try {
                 task.run();
+            } catch (final CancellationException e) {
+                // The test kit has crashed the host, so the write never ends; see DiskGate.
             } catch (final IOException e) {
                 throw new UncheckedIOException("cannot write to the directory: " + e.getMessage(), e);
             }

@@ -30,6 +30,7 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.replica.Decision.Outcome;
 import org.gatun.spi.DatagramGroup;
 import org.gatun.spi.DatagramListener;
+import org.gatun.spi.DiskGate;
 
 /**
  * A {@link Replica} that runs the replication protocol over a process group. Any thread may run an event of the core,
@@ -92,7 +93,9 @@ final class GroupReplica implements Replica {
         health = new HealthKey(gatun.keys(), name, groupName());
         temporaryDirectory = options.directory().orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
         try {
-            disk = options.directory().isPresent() ? ReplicaDirectory.open(temporaryDirectory, name) : null;
+            disk = options.directory().isPresent()
+                    ? ReplicaDirectory.open(temporaryDirectory, name, (DiskGate) gatun)
+                    : null;
         } catch (final IOException e) {
             throw unusableDirectory(e);
         }

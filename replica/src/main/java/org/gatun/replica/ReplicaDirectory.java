@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.spi.DiskGate;
 
 /** Opens the directory of a durable replica. */
 final class ReplicaDirectory {
@@ -24,13 +25,13 @@ final class ReplicaDirectory {
      * @throws IOException if the directory is not writable, in use, damaged or that of another replica
      * @throws IllegalStateException if RocksDB is missing
      */
-    static Disk open(final Path directory, final String name) throws IOException {
+    static Disk open(final Path directory, final String name, final DiskGate gate) throws IOException {
         if (!Files.isDirectory(directory.toAbsolutePath().resolve("..").normalize())) {
             throw new IOException("its parent does not exist. Mount the volume, or create the parent");
         }
         final Disk store;
         try {
-            store = RocksDbDisk.open(Files.createDirectories(directory));
+            store = RocksDbDisk.open(Files.createDirectories(directory), gate);
         } catch (final NoClassDefFoundError e) {
             throw new IllegalStateException(
                     "a replica with a directory needs org.rocksdb:rocksdbjni, which is missing", e);

@@ -8,6 +8,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.gatun.spi.DiskGate;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
@@ -37,6 +38,7 @@ final class RocksDbDisk implements Disk {
     private final Object scanLock = new Object();
 
     private final Path directory;
+    private final DiskGate gate;
     private final Options options;
     private final RocksDB database;
     private final RandomAccessFile lastCommit;
@@ -44,15 +46,20 @@ final class RocksDbDisk implements Disk {
     private final WriteBatch batch = new WriteBatch();
 
     private RocksDbDisk(
-            final Path directory, final Options options, final RocksDB database, final RandomAccessFile lastCommit) {
+            final Path directory,
+            final DiskGate gate,
+            final Options options,
+            final RocksDB database,
+            final RandomAccessFile lastCommit) {
         this.directory = directory;
+        this.gate = gate;
         this.lastCommit = lastCommit;
         this.options = options;
         this.database = database;
     }
 
     /** Opens or creates the database in an existing directory, and locks it. */
-    static Disk open(final Path directory) throws IOException {
+    static Disk open(final Path directory, final DiskGate gate) throws IOException {
         loadLibrary(directory);
 
         // The default recovery mode drops everything after a damaged record, although it may have been voted for.
@@ -69,7 +76,7 @@ final class RocksDbDisk implements Disk {
         try {
             // RocksDB syncs the entries of its directory, but not the directory's own.
             Backup.syncDirectory(directory.toRealPath().resolve(".."));
-            store = new RocksDbDisk(directory, options, RocksDB.open(options, directory.toString()), lastCommit);
+            store = new RocksDbDisk(directory, gate, options, RocksDB.open(options, directory.toString()), lastCommit);
         } catch (final IOException | RocksDBException e) {
             options.close();
             lastCommit.close();
@@ -132,6 +139,7 @@ final class RocksDbDisk implements Disk {
 
     @Override
     public void commit() throws IOException {
+        gate.beforeWrite();
         try {
             database.write(synced, batch);
             batch.clear();
@@ -150,6 +158,7 @@ final class RocksDbDisk implements Disk {
 
     @Override
     public void writeSnapshot(final long id, final Snapshot snapshot) throws IOException {
+        gate.beforeWrite();
         try (OutputStream out = new PacedFileStream(snapshotFile(id))) {
             snapshot.open().transferTo(out);
         }

@@ -1,5 +1,6 @@
 package org.gatun.testkit;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -12,6 +13,7 @@ import org.gatun.ipc.client.Connector;
 import org.gatun.ipc.client.IpcClient;
 import org.gatun.session.Session;
 import org.gatun.session.SimulatedEndpoint;
+import org.gatun.spi.DiskGate;
 import org.junit.jupiter.api.function.Executable;
 
 /** The sessions and programs of one node, from the start of its host until its crash. Thread-safe. */
@@ -22,13 +24,14 @@ final class Application implements SimulatedEndpoint {
     final MemoryServer server;
 
     private final int node;
+    private final NodeDisk disk;
     private final BiConsumer<String, Throwable> onFailure;
     private final Queue<Gatun> sessions = new ConcurrentLinkedQueue<>();
     private final Queue<Thread> programs = new ConcurrentLinkedQueue<>();
     private final AtomicInteger nextPid = new AtomicInteger(FIRST_PID);
 
     /** The endpoint of one session and its replicas. */
-    private record SimulatedProcess(MemoryServer server, int pid) implements Connector {
+    private record SimulatedProcess(MemoryServer server, NodeDisk disk, int pid) implements Connector, DiskGate {
         @Override
         public IpcClient connect(final String service) throws IpcException {
             return new IpcClient(server.connect(service, pid), IpcClient.DEFAULT_MESSAGE_SIZE);
@@ -38,11 +41,21 @@ final class Application implements SimulatedEndpoint {
         public boolean isClosed() {
             return server.hasCrashed();
         }
+
+        @Override
+        public void beforeWrite() throws IOException {
+            disk.beforeWrite(this::isClosed);
+        }
     }
 
-    Application(final int node, final MemoryServer server, final BiConsumer<String, Throwable> onFailure) {
+    Application(
+            final int node,
+            final MemoryServer server,
+            final NodeDisk disk,
+            final BiConsumer<String, Throwable> onFailure) {
         this.node = node;
         this.server = server;
+        this.disk = disk;
         this.onFailure = onFailure;
     }
 
@@ -53,7 +66,7 @@ final class Application implements SimulatedEndpoint {
 
     @Override
     public Gatun startSession(final Duration timeout, final boolean isPolledByCaller) {
-        final Connector process = new SimulatedProcess(server, nextPid.getAndIncrement());
+        final Connector process = new SimulatedProcess(server, disk, nextPid.getAndIncrement());
         final Gatun session = Session.start(process, server::newPoller, timeout, isPolledByCaller);
         sessions.add(session);
         return session;
@@ -77,6 +90,7 @@ final class Application implements SimulatedEndpoint {
 
     /** Closes the sessions and waits for the programs to exit. Call after the server has crashed. */
     void stop() {
+        disk.onCrash();
         programs.forEach(Thread::interrupt);
         sessions.forEach(Gatun::close);
         programs.stream().filter(program -> program != Thread.currentThread()).forEach(this::join);

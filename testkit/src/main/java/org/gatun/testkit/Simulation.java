@@ -33,7 +33,10 @@ final class Simulation {
     /** The most virtual time that passes after a sleep. Under overload, catching up with all of it would never end. */
     private static final long CATCH_UP_MAX_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    final EngineLog log = new EngineLog();
+
     private final SimCluster cluster;
+    private final Map<Integer, NodeDisk> disks = new ConcurrentHashMap<>();
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     /** Completes when the thread has released the engines. */
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
@@ -51,7 +54,7 @@ final class Simulation {
     /** Starts the thread. All hosts are down until they {@link #boot}. */
     Simulation(final int nodes) {
         cluster = new SimCluster(new ClusterPlan(1, nodes), ClusterPlan.Revision.FIRST, SimObserver.NONE);
-        Thread.ofPlatform().name("gatun-testkit").daemon().start(this::run);
+        Thread.ofPlatform().name("gatun-testkit").daemon().start(() -> log.capture(this::run));
     }
 
     private void run() {
@@ -150,7 +153,11 @@ final class Simulation {
         final MemoryServer server = new MemoryServer(() -> tasks.add(host::wake), () -> isSkipping);
         host.serve(server, server::onEngineStopped);
         host.start();
-        return new Application(host.id, server, this::fail);
+        return new Application(host.id, server, disk(host.id), this::fail);
+    }
+
+    NodeDisk disk(final int node) {
+        return disks.computeIfAbsent(node, _ -> new NodeDisk());
     }
 
     void partition(final Set<Integer> side) {

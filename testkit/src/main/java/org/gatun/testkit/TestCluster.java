@@ -37,6 +37,9 @@ import org.junit.jupiter.api.function.Executable;
  * skips the engines' timeouts, and returns once each partition has formed its ring. Listeners are called
  * asynchronously, so use {@link #await} for what they observe.
  *
+ * <p>The engines print nothing, and a failed test has their last log lines as a suppressed exception. With the system
+ * property {@code gatun.testkit.log=true}, they log through SLF4J instead.
+ *
  * <p>Methods throw {@link IllegalArgumentException} for an unknown node, and {@link IllegalStateException} outside a
  * test and its {@code BeforeEach} and {@code AfterEach} methods. Thread-safe, but tests that run concurrently need
  * separate instances.
@@ -108,8 +111,9 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
 
     /**
      * Crashes a node's host, with its engine and its application. Its connections are closed without leaving their
-     * groups, and its {@linkplain #run programs} have exited when this method returns. Files are not affected. Does
-     * nothing if the node has crashed already.
+     * groups, and its {@linkplain #run programs} have exited when this method returns. As in a power loss,
+     * durable replicas lose the writes that they have not synced. Other files are not affected. Does nothing
+     * if the node has crashed already.
      */
     public void crash(final int node) {
         simulation().crash(check(node));
@@ -148,6 +152,27 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
      */
     public void resume(final int node) {
         simulation().resume(check(node));
+    }
+
+    /**
+     * Blocks the writes of a node's {@linkplain org.gatun.ReplicaOptions#withDirectory durable replicas} until {@link
+     * #repairDisk}, or a {@link #crash}, which loses them. Reads, backups and other files are not affected.
+     */
+    public void hangDisk(final int node) {
+        simulation().disk(check(node)).set(NodeDisk.State.HUNG);
+    }
+
+    /**
+     * Fills or breaks a node's disk until {@link #repairDisk}, even across a restart. A durable replica fails at its next
+     * write, and none can start.
+     */
+    public void failDisk(final int node) {
+        simulation().disk(check(node)).set(NodeDisk.State.FAILED);
+    }
+
+    /** Ends a node's disk fault, if it has one. The test must start a failed replica again. */
+    public void repairDisk(final int node) {
+        simulation().disk(check(node)).set(NodeDisk.State.WORKING);
     }
 
     /** Waits like {@link #await(BooleanSupplier, Duration)}, for up to 30 seconds. */
@@ -195,6 +220,10 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         if (stopped != null) {
             try {
                 stopped.close();
+                context.getExecutionException().ifPresent(stopped.log::attachTo);
+            } catch (final AssertionError e) {
+                stopped.log.attachTo(e);
+                throw e;
             } finally {
                 simulation = null;
             }

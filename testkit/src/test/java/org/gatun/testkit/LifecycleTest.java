@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.gatun.Gatun;
 import org.gatun.client.CmapValue;
 import org.junit.jupiter.api.RepeatedTest;
@@ -24,6 +25,19 @@ class LifecycleTest {
                 summary.getFailures().stream()
                         .map(failure -> failure.getException().getMessage())
                         .toList());
+    }
+
+    @Test
+    void shouldAttachLogOfEnginesToFailure() {
+        final List<TestExecutionSummary.Failure> failures = Stream.of(FailingProgram.class, FailingAssertion.class)
+                .map(type -> JUnitRun.of(DiscoverySelectors.selectClass(type))
+                        .getFailures()
+                        .getFirst())
+                .toList();
+        for (final TestExecutionSummary.Failure failure : failures) {
+            final String log = failure.getException().getSuppressed()[0].toString();
+            assertTrue(log.contains("\nINFO Completed service synchronization"), log);
+        }
     }
 
     @Test
@@ -50,6 +64,16 @@ class LifecycleTest {
                 throw new ArithmeticException("expected");
             });
             program.join().join();
+        }
+    }
+
+    static final class FailingAssertion {
+        @RegisterExtension
+        final TestCluster cluster = new TestCluster(1);
+
+        @Test
+        void shouldFail() {
+            cluster.await(() -> false, Duration.ZERO);
         }
     }
 

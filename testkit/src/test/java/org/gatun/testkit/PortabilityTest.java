@@ -42,8 +42,8 @@ class PortabilityTest {
         } finally {
             child.destroyForcibly();
         }
-        final String text = Files.readString(output);
-        assertTrue(text.strip().endsWith("1 passed on Windows 11"), text);
+        // Neither the engines nor SLF4J print anything.
+        assertEquals("1 passed on Windows 11", Files.readString(output).strip());
         final List<String> classes = Files.readAllLines(directory.resolve("classes")).stream()
                 .map(line -> line.split(" ")[0])
                 .toList();
