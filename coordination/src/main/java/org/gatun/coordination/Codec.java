@@ -26,6 +26,25 @@ public interface Codec<T> {
      */
     T decode(byte[] bytes) throws IOException;
 
+    /**
+     * Returns a codec for JSON. Records, and sealed interfaces of records, need no annotations. The latter are identified
+     * by their simple names. Maps and sets are written in sorted order, so use a list where the order matters.
+     *
+     * <p>An unknown property fails the decoding, so that no release silently drops what another has written. A missing one
+     * is {@code null}, empty or 0, and a {@code null} or an empty {@code Optional} is not written. A rolling upgrade can
+     * therefore add records and such components, if it uses them only once all nodes run it.
+     *
+     * @throws IllegalStateException if {@code tools.jackson.core:jackson-databind} is missing
+     */
+    static <T> Codec<T> json(final Class<T> type) {
+        try {
+            return new JsonCodec<>(type);
+        } catch (final NoClassDefFoundError e) {
+            throw new IllegalStateException(
+                    "Codec.json needs tools.jackson.core:jackson-databind, which is missing", e);
+        }
+    }
+
     /** Returns a codec for strings in UTF-8. */
     static Codec<String> utf8() {
         return new Codec<>() {

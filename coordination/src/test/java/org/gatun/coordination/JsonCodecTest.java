@@ -1,0 +1,139 @@
+package org.gatun.coordination;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class JsonCodecTest {
+    private sealed interface Shape {}
+
+    private sealed interface Round extends Shape {}
+
+    private record Circle(int radius) implements Round {
+        @SuppressWarnings("unused") // Looks like a getter, but is no component.
+        public boolean isEmpty() {
+            return radius == 0;
+        }
+    }
+
+    private record Dot() implements Round {}
+
+    private enum Blank implements Shape {
+        BLANK
+    }
+
+    private record Drawing(Shape first, List<Shape> list, Map<String, Set<Shape>> layers, Instant time)
+            implements Shape {}
+
+    private record Before(String name) {}
+
+    private record After(String name, @Nullable String note, Optional<String> owner) {}
+
+    private record Counted(String name, int count) {}
+
+    private sealed interface Ambiguous {
+        record Dot() implements Ambiguous {}
+
+        interface Other {
+            record Dot() implements Ambiguous {}
+        }
+    }
+
+    private static <T> String text(final Class<T> type, final T value) throws IOException {
+        return new String(Codec.json(type).encode(value), UTF_8);
+    }
+
+    private static <T> T parse(final Class<T> type, final String text) throws IOException {
+        return Codec.json(type).decode(text.getBytes(UTF_8));
+    }
+
+    @Test
+    void shouldRoundTripSealedInterfacesWithoutAnnotations() throws IOException {
+        assertEquals("{\"@type\":\"Circle\",\"radius\":2}", text(Shape.class, new Circle(2)));
+        final List<Shape> shapes = List.of(new Dot(), new Circle(0), Blank.BLANK);
+        final Shape drawing = new Drawing(new Dot(), shapes, Map.of("a", Set.copyOf(shapes)), Instant.EPOCH);
+        assertEquals(drawing, parse(Shape.class, text(Shape.class, drawing)));
+        assertEquals(new Circle(2), parse(Circle.class, text(Circle.class, new Circle(2))));
+    }
+
+    @Test
+    void shouldEncodeEqualMapsAndSetsIdentically() throws IOException {
+        final LinkedHashSet<Shape> set = new LinkedHashSet<>(List.of(new Dot(), new Circle(1), new Circle(2)));
+        final LinkedHashMap<String, Set<Shape>> map = new LinkedHashMap<>();
+        map.put("a", set);
+        map.put("b", Set.of());
+        final LinkedHashMap<String, Set<Shape>> reversed = new LinkedHashMap<>(map.reversed());
+        reversed.put("a", set.reversed());
+        assertEquals(
+                text(Shape.class, new Drawing(new Dot(), List.of(), map, Instant.EPOCH)),
+                text(Shape.class, new Drawing(new Dot(), List.of(), reversed, Instant.EPOCH)));
+    }
+
+    @Test
+    void shouldAcceptNewComponentsOnlyWhileTheyAreUnused() throws IOException {
+        final String old = text(Before.class, new Before(""));
+        assertEquals(old, text(After.class, new After("", null, Optional.empty())));
+        assertEquals(new After("", null, Optional.empty()), parse(After.class, old));
+        assertEquals(new Counted("", 0), parse(Counted.class, old));
+        final String used = text(After.class, new After("", "urgent", Optional.empty()));
+        final IOException failure = assertThrows(IOException.class, () -> parse(Before.class, used));
+        assertTrue(failure.toString().contains("\"note\""), failure::toString);
+    }
+
+    @Test
+    void shouldKeepNullValuesOfMaps() throws IOException {
+        assertEquals("{\"a\":null}", text(Object.class, Collections.singletonMap("a", null)));
+    }
+
+    @Test
+    void shouldRejectClassNamesAndMalformedText() {
+        for (final String text : List.of(
+                "",
+                "null",
+                "{}",
+                "{\"@type\":\"Dot\"} 1",
+                "{\"@type\":\"Before\"}",
+                "{\"@type\":\"" + Dot.class.getName() + "\"}",
+                "[".repeat(100_000))) {
+            assertThrows(IOException.class, () -> parse(Shape.class, text));
+        }
+    }
+
+    @Test
+    void shouldRejectSubtypesWithOneSimpleName() {
+        final Exception failure = assertThrows(Exception.class, () -> text(Ambiguous.class, new Ambiguous.Dot()));
+        assertTrue(failure.toString().contains("the same simple name"), failure::toString);
+    }
+
+    @Test
+    void shouldNameMissingDependency() throws IOException, ReflectiveOperationException {
+        final URL[] module = {Codec.class.getProtectionDomain().getCodeSource().getLocation()};
+        try (URLClassLoader loader = new URLClassLoader(module, ClassLoader.getPlatformClassLoader())) {
+            final Method json = loader.loadClass(Codec.class.getName()).getMethod("json", Class.class);
+            final Throwable failure =
+                    assertThrows(InvocationTargetException.class, () -> json.invoke(null, String.class));
+            assertEquals(
+                    "Codec.json needs tools.jackson.core:jackson-databind, which is missing",
+                    assertInstanceOf(IllegalStateException.class, failure.getCause())
+                            .getMessage());
+        }
+    }
+}
