@@ -1,7 +1,7 @@
 package org.gatun.examples;
 
 import org.gatun.Gatun;
-import org.gatun.Replica;
+import org.gatun.coordination.Store;
 import org.gatun.embedded.GatunEngine;
 
 /**
@@ -24,11 +24,10 @@ public final class SmallCluster {
                 GatunEngine engine2 = start(2);
                 Gatun gatun1 = engine1.connect();
                 Gatun gatun2 = engine2.connect();
-                Replica counter1 = gatun1.replicate("counter", new Counter());
-                Replica counter2 = gatun2.replicate("counter", new Counter())) {
-            counter1.initialize();
-            System.out.println("node 1 counts " + counter1.submit("1"));
-            System.out.println("node 2 counts " + counter2.submit("1"));
+                Store store1 = Store.open(gatun1, "shop");
+                Store store2 = Store.open(gatun2, "shop")) {
+            System.out.println("node 1 counts " + store1.counter("orders").incrementAndGet());
+            System.out.println("node 2 counts " + store2.counter("orders").incrementAndGet());
         }
     }
 }

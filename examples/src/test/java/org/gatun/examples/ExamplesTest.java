@@ -13,7 +13,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.gatun.Group;
 import org.gatun.Member;
-import org.gatun.Replica;
+import org.gatun.ReplicaOptions;
+import org.gatun.coordination.TypedReplica;
+import org.gatun.examples.Stock.Add;
+import org.gatun.examples.Stock.Command;
+import org.gatun.examples.Stock.Result;
+import org.gatun.examples.Stock.Sell;
 import org.gatun.testkit.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the unmodified example programs on the test kit, and checks what they print. */
 @Timeout(60)
 class ExamplesTest {
-    private static final ScopedValue<Integer> NODE = ScopedValue.newInstance();
+    private static final ThreadLocal<Integer> NODE = new InheritableThreadLocal<>();
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster(3);
@@ -33,10 +38,10 @@ class ExamplesTest {
     private final PrintStream standardOutput = System.out;
     private final List<Line> lines = new CopyOnWriteArrayList<>();
 
-    /** A line of output, with the node whose main thread printed it, or 0. */
-    private record Line(int node, String text) {
+    /** A line of output, with the node and the thread that printed it. */
+    private record Line(int node, Thread thread, String text) {
         long number() {
-            return Long.parseLong(text.replace("lock ", ""));
+            return Long.parseLong(text.substring(text.lastIndexOf(' ') + 1));
         }
     }
 
@@ -48,8 +53,18 @@ class ExamplesTest {
     void captureOutput() {
         System.setOut(new PrintStream(OutputStream.nullOutputStream()) {
             @Override
+            public void println(final long number) {
+                println(Long.toString(number));
+            }
+
+            @Override
+            public void println(final Object value) {
+                println(value.toString());
+            }
+
+            @Override
             public void println(final String text) {
-                lines.add(new Line(NODE.orElse(0), text));
+                lines.add(new Line(NODE.get(), Thread.currentThread(), text));
                 // A holder of the lock never releases it, so that only a fault can pass it on.
                 while (text.startsWith("lock ") && !Thread.currentThread().isInterrupted()) {
                     LockSupport.park();
@@ -65,12 +80,10 @@ class ExamplesTest {
 
     private void start(final Main program, final int... nodes) {
         for (final int node : nodes) {
-            cluster.run(
-                    node,
-                    () -> ScopedValue.where(NODE, node).call(() -> {
-                        program.main(new String[0]);
-                        return null;
-                    }));
+            cluster.run(node, () -> {
+                NODE.set(node);
+                program.main(new String[0]);
+            });
         }
     }
 
@@ -126,14 +139,17 @@ class ExamplesTest {
 
     @Test
     void shouldKeepDurableCountWhenAllRestart(@TempDir final Path directory) {
-        final Runnable startAll = () -> IntStream.rangeClosed(1, 3)
-                .forEach(node -> start(
-                        _ -> Counter.main(
-                                new String[] {directory.resolve("node" + node).toString()}),
-                        node));
-        startAll.run();
-        assertCountContinues(() -> IntStream.rangeClosed(1, 3).forEach(cluster::restart), startAll);
+        startDurableCounters(directory);
+        assertCountContinues(
+                () -> IntStream.rangeClosed(1, 3).forEach(cluster::restart), () -> startDurableCounters(directory));
         IntStream.rangeClosed(1, 3).forEach(cluster::crash);
+    }
+
+    private void startDurableCounters(final Path directory) {
+        for (final int node : List.of(1, 2, 3)) {
+            final String[] arguments = {directory.resolve("node" + node).toString()};
+            start(_ -> Counter.main(arguments), node);
+        }
     }
 
     private void assertCountContinues(final Runnable fault, final Runnable restart) {
@@ -147,16 +163,56 @@ class ExamplesTest {
     }
 
     @Test
-    void shouldCountInMajorityAndCatchUpAfterPartition() {
-        final List<Replica> counters = IntStream.rangeClosed(1, 3)
-                .mapToObj(node -> cluster.connect(node).replicate("counter", new Counter()))
+    void shouldKeepCountingWhileOneDiskHangs(@TempDir final Path directory) {
+        startDurableCounters(directory);
+        cluster.await(() -> lines.stream().map(Line::node).distinct().count() == 3);
+        cluster.hangDisk(3);
+        final int before = lines.size();
+        cluster.await(() ->
+                lines.stream().skip(before).filter(line -> line.node() == 1).count() == 2);
+        assertCountContinues(
+                () -> IntStream.rangeClosed(1, 3).forEach(cluster::restart), () -> startDurableCounters(directory));
+        IntStream.rangeClosed(1, 3).forEach(cluster::crash);
+    }
+
+    @Test
+    void shouldSellEachItemOnceInMajorityAndCatchUpAfterPartition() {
+        final List<TypedReplica<Command, Result>> stocks = IntStream.rangeClosed(1, 3)
+                .mapToObj(node -> Stock.start(cluster.connect(node), ReplicaOptions.defaults()))
                 .toList();
-        counters.forEach(Replica::initialize);
+        stocks.forEach(stock -> stock.replica().initialize());
         cluster.partition(3);
-        assertEquals("5", counters.get(0).submit("5"));
-        assertEquals("not a number: x", counters.get(1).submit("x"));
+        assertEquals(new Result(true, 2), stocks.get(0).submit(new Add("pear", 2)));
+        assertEquals(new Result(true, 1), stocks.get(1).submit(new Sell("pear")));
         cluster.heal();
-        assertEquals("6", counters.get(2).submit("1"));
+        assertEquals(new Result(true, 0), stocks.get(2).submit(new Sell("pear")));
+        assertEquals(new Result(false, 0), stocks.get(0).submit(new Sell("pear")));
+    }
+
+    @Test
+    void shouldSellApplesOnEveryNode() {
+        start(Stock::main, 1, 2, 3);
+        cluster.await(() -> lines.stream().map(Line::node).distinct().count() == 3);
+        assertTrue(line(0).text().startsWith("Result[isAccepted=true, left="), lines::toString);
+    }
+
+    @Test
+    void shouldMoveJobWithHigherTokenWhenLeaderIsCutOffOrCrashes() {
+        start(LeaderJob::main, 1, 2, 3);
+        final Line first = line(0);
+        cluster.partition(first.node());
+        final Line second = nextLeader(first);
+        cluster.await(() -> !first.thread().isAlive());
+        cluster.heal();
+        cluster.crash(second.node());
+        nextLeader(second);
+        assertEquals(3, lines.stream().map(Line::thread).distinct().count(), lines::toString);
+    }
+
+    private Line nextLeader(final Line leader) {
+        cluster.await(() -> lines.getLast().number() > leader.number());
+        assertNotEquals(leader.node(), lines.getLast().node());
+        return lines.getLast();
     }
 
     @Test

@@ -30,7 +30,6 @@ import org.gatun.Votes;
 import org.gatun.Watch;
 import org.gatun.client.CfgShutdown;
 import org.gatun.examples.Chat;
-import org.gatun.examples.Counter;
 import org.gatun.ipc.api.CsError;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
