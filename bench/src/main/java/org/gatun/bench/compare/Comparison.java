@@ -55,11 +55,12 @@ abstract class Comparison implements Callable<Integer> {
     private Path baseline;
 
     @Option(
-            names = "--jgroups-options",
+            names = {"--jvm-options", "--jgroups-options"},
             split = ",",
             paramLabel = "OPTION",
-            description = "JVM options for the JGroups nodes, such as -XX:TieredStopAtLevel=1.")
-    List<String> jgroupsOptions = List.of();
+            description =
+                    "JVM options for the Java programs on the nodes, except engines, such as -XX:TieredStopAtLevel=1.")
+    List<String> jvmOptions = List.of();
 
     @Option(names = "--rounds", description = "Number of rounds; each starts new rings.")
     int rounds;
@@ -98,6 +99,11 @@ abstract class Comparison implements Callable<Integer> {
     /** Measures the contenders in the given order, and passes the values to {@link #add}. Rounds start at 1. */
     abstract void measure(int round, List<Contender> order);
 
+    /** Returns whether this command can measure a contender. */
+    boolean supports(final Contender contender) {
+        return contender != Contender.EMBEDDED;
+    }
+
     /** Returns the file that receives the values of each run. */
     Path csv() {
         return CheckoutPaths.work("bench").resolve(spec.name() + ".csv");
@@ -123,9 +129,7 @@ abstract class Comparison implements Callable<Integer> {
     }
 
     private void measureAll() {
-        require(
-                !contenders.contains(Contender.EMBEDDED) || this instanceof DurableCommitBenchmark,
-                "only bench replica measures EMBEDDED");
+        contenders.forEach(contender -> require(supports(contender), spec.name() + " does not measure " + contender));
         if (baseline == null) {
             require(!contenders.contains(Contender.BASELINE), "BASELINE needs --baseline");
         } else {
@@ -135,7 +139,7 @@ abstract class Comparison implements Callable<Integer> {
                     .toList();
         }
         final String jgroups = "; JGroups without IPC or encryption"
-                + (jgroupsOptions.isEmpty() ? "" : ", with " + String.join(" ", jgroupsOptions));
+                + (jvmOptions.isEmpty() ? "" : ", with " + String.join(" ", jvmOptions));
         results = new Results(
                 ring.description + "; " + prepare() + "; " + rounds + " rounds; " + MachineDescription.text()
                         + (contenders.contains(Contender.JGROUPS) ? jgroups : ""),
@@ -181,7 +185,7 @@ abstract class Comparison implements Callable<Integer> {
             final int sender) {
         return contender.hasEngines()
                 ? new LibcpgRing(cluster(contender, settings, nodes, network), sender)
-                : new JGroupsRing(network.apply(nodes), sender, jgroupsOptions);
+                : new JGroupsRing(network.apply(nodes), sender, jvmOptions);
     }
 
     final void add(final String row, final Contender contender, final int round, final Map<Metric, Double> values) {

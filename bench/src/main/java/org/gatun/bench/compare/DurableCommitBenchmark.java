@@ -3,20 +3,14 @@ package org.gatun.bench.compare;
 import static org.gatun.bench.replica.ReplicaMember.COMMAND_BYTES;
 import static org.gatun.bench.replica.ReplicaMember.NODES;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Future;
 import java.util.function.IntFunction;
-import org.agrona.IoUtil;
 import org.gatun.bench.replica.ReplicaMember;
-import org.gatun.test.engines.Cluster;
-import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.Host;
-import org.gatun.test.hosts.Network;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,9 +19,9 @@ import picocli.CommandLine.Option;
         name = "replica",
         description =
                 "Measures durable commits on three nodes: latency, throughput, and the outage after the leader is "
-                        + "killed. JGROUPS is jgroups-raft, and --jgroups-options apply to Gatun's replicas too. "
+                        + "killed. JGROUPS is jgroups-raft, and --jvm-options apply to Gatun's replicas too. "
                         + "EMBEDDED runs each engine in its replica's process. Needs root.")
-public final class DurableCommitBenchmark extends Comparison {
+public final class DurableCommitBenchmark extends ThreeNodeComparison {
     /** Few commands in flight make small batches, so that the code for each batch is compiled too. */
     private static final int WARMUP_IN_FLIGHT = 4;
 
@@ -40,65 +34,42 @@ public final class DurableCommitBenchmark extends Comparison {
     @Option(names = "--in-flight", description = "Number of pending commands in the throughput load.")
     private int inFlight = 1000;
 
-    @Option(names = "--delay", description = "One-way delay of the network in ms.")
-    private double delayMs = 0.1;
-
     /** Creates the command with its defaults. */
     public DurableCommitBenchmark() {
-        super(5, Contender.JGROUPS, Contender.GATUN, Contender.EMBEDDED);
+        super(Contender.JGROUPS, Contender.GATUN, Contender.EMBEDDED);
     }
 
     @Override
     String prepare() {
         require(seconds > 0 && warmup >= 0 && inFlight > 0, "--seconds, --warmup or --in-flight is out of range");
-        require(delayMs >= 0, "--delay must not be negative");
         return "durable commits of " + COMMAND_BYTES + " bytes, beside jgroups-raft with the same JVM options; "
-                + scenario().description("") + "; " + seconds + " s after " + warmup + " s of warm-up";
-    }
-
-    private NetworkScenario scenario() {
-        return NetworkScenario.parse("nodes=" + NODES + ":delay=" + delayMs);
+                + describeNetwork() + "; " + seconds + " s after " + warmup + " s of warm-up";
     }
 
     @Override
-    void measure(final int round, final List<Contender> order) {
-        for (final Contender contender : order) {
-            final Future<?> watchdog = watchdog(contender.text(), warmup + 4 * seconds);
-            try (Replicas replicas = new Replicas(contender, round)) {
-                replicas.measure();
-            } catch (final RuntimeException | AssertionError e) {
-                add("failed", contender, round, Map.of(Metric.FAILURES, 1.0));
-                System.err.println("failed: " + contender.text() + ": " + e);
-            } finally {
-                watchdog.cancel(false);
-            }
-        }
+    boolean supports(final Contender contender) {
+        return contender == Contender.EMBEDDED || super.supports(contender);
     }
 
-    /** The network and the processes of one run. */
-    private final class Replicas implements AutoCloseable {
-        private final Contender contender;
-        private final int round;
-        /** The engines, or {@code null} for jgroups-raft. Embedded engines use only its configuration files. */
-        private final Cluster cluster;
+    @Override
+    double loadSeconds() {
+        return warmup + 4 * seconds;
+    }
 
-        private final Network network;
-        private final Path directory =
-                CheckoutPaths.work("replicas-" + ProcessHandle.current().pid());
-        private final Map<Integer, LoadProcess> members = new TreeMap<>();
+    @Override
+    Nodes createNodes(final Contender contender, final int round) {
+        return new Replicas(contender, round);
+    }
+
+    private final class Replicas extends Nodes {
         /** The median latency of one client, by node id. */
         private final Map<Integer, Double> p50Us = new TreeMap<>();
 
         Replicas(final Contender contender, final int round) {
-            this.contender = contender;
-            this.round = round;
-            final NetworkScenario scenario = scenario();
-            cluster = contender.hasEngines()
-                    ? cluster(contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), NODES, scenario::createNetwork)
-                    : null;
-            network = cluster == null ? scenario.createNetwork(NODES) : cluster.network();
+            super(contender, round);
         }
 
+        @Override
         void measure() {
             final boolean hasDaemons = cluster != null && contender != Contender.EMBEDDED;
             if (hasDaemons) {
@@ -135,12 +106,8 @@ public final class DurableCommitBenchmark extends Comparison {
             if (contender == Contender.EMBEDDED) {
                 arguments.add(cluster.engine(host.index()).configuration().toString());
             }
-            members.put(host.index(), LoadProcess.java(host, jgroupsOptions, ReplicaMember.class, arguments));
+            members.put(host.index(), LoadProcess.java(host, jvmOptions, ReplicaMember.class, arguments));
             return members.get(host.index());
-        }
-
-        private String request(final int nodeId, final String line) {
-            return members.get(nodeId).request(line).result();
         }
 
         private int leader() {
@@ -202,19 +169,6 @@ public final class DurableCommitBenchmark extends Comparison {
                 cluster.engine(leader).kill();
             }
             return leader;
-        }
-
-        @Override
-        public void close() {
-            members.values().forEach(LoadProcess::close);
-            IoUtil.delete(directory.toFile(), false);
-            if (cluster != null) {
-                cluster.close();
-            } else {
-                try (network) {
-                    network.check();
-                }
-            }
         }
     }
 }

@@ -124,7 +124,10 @@ public final class ReplicaMember {
             out.println(
                     switch (words[0]) {
                         case "leader" -> Integer.toString(leader.getAsInt());
-                        case "latency" -> latency(Double.parseDouble(words[1]));
+                        case "latency" ->
+                            latency(
+                                    Double.parseDouble(words[1]),
+                                    () -> submit.call().get());
                         case "rate" -> Double.toString(rate(Double.parseDouble(words[1]), Integer.parseInt(words[2])));
                         case "outage" -> Long.toString(outage(out, in));
                         default -> throw new IllegalArgumentException("unknown request: " + line);
@@ -132,11 +135,12 @@ public final class ReplicaMember {
         }
     }
 
-    private String latency(final double seconds) throws Exception {
+    /** Repeats a blocking operation, and returns the line with its p50, p99 (in ns) and samples. */
+    public static String latency(final double seconds, final Callable<?> operation) throws Exception {
         final Histogram samples = new Histogram(3);
         final long startNs = System.nanoTime();
         for (long fromNs = startNs; fromNs - startNs < seconds * NS_PER_S; fromNs = System.nanoTime()) {
-            submit.call().get();
+            operation.call();
             samples.recordValue(System.nanoTime() - fromNs);
         }
         return "p50=" + samples.getValueAtPercentile(50) + " p99=" + samples.getValueAtPercentile(99) + " samples="
