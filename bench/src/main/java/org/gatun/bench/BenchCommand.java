@@ -1,6 +1,7 @@
 package org.gatun.bench;
 
 import org.gatun.bench.client.ClientBenchmarkCommand;
+import org.gatun.bench.compare.CoordinationBenchmark;
 import org.gatun.bench.compare.DurableCommitBenchmark;
 import org.gatun.bench.compare.FailoverBenchmark;
 import org.gatun.bench.compare.HopBenchmark;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
             FailoverBenchmark.class,
             ScalabilityBenchmark.class,
             DurableCommitBenchmark.class,
+            CoordinationBenchmark.class,
             ClientBenchmarkCommand.class,
             MicrobenchmarkCommand.class,
             Stress.class

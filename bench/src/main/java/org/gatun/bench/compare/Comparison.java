@@ -101,7 +101,7 @@ abstract class Comparison implements Callable<Integer> {
 
     /** Returns whether this command can measure a contender. */
     boolean supports(final Contender contender) {
-        return contender != Contender.EMBEDDED;
+        return contender != Contender.EMBEDDED && contender != Contender.ZOOKEEPER && contender != Contender.ETCD;
     }
 
     /** Returns the file that receives the values of each run. */

@@ -18,7 +18,11 @@ enum Contender {
     /** Another build of Gatun; see {@code --baseline}. */
     BASELINE("Gatun, baseline", "G"),
     /** The engine of this checkout inside each replica's process. Only {@link DurableCommitBenchmark} supports it. */
-    EMBEDDED("Gatun, embedded", "G");
+    EMBEDDED("Gatun, embedded", "G"),
+    /** ZooKeeper servers with Curator clients. Only {@link CoordinationBenchmark} supports it. */
+    ZOOKEEPER("ZooKeeper", ""),
+    /** etcd servers with jetcd clients. Only {@link CoordinationBenchmark} supports it. */
+    ETCD("etcd", "");
 
     private static final List<String> LOSSY_NETWORK_TUNING =
             List.of("token_retransmit: 50", "hold: 30", "seqno_unchanged_const: 2", "netmtu: 1300");

@@ -8,11 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Host;
 
 /** A program that a benchmark drives by lines of text: {@code cpgload.c}, a Java member or perf. Not thread-safe. */
 final class LoadProcess implements AutoCloseable {
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    /** The command for error messages, without the class path. */
     private final List<String> command;
+
     private final Process process;
 
     LoadProcess(final Host host, final List<String> command) {
@@ -20,13 +25,13 @@ final class LoadProcess implements AutoCloseable {
     }
 
     LoadProcess(final List<String> command) {
-        this.command = command;
+        this.command = command.stream().filter(word -> !word.equals(CLASS_PATH)).toList();
         try {
             process = new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
         } catch (final IOException e) {
-            throw new UncheckedIOException("cannot start " + command, e);
+            throw new UncheckedIOException("cannot start " + this.command, e);
         }
     }
 
@@ -41,7 +46,7 @@ final class LoadProcess implements AutoCloseable {
                 "-Djava.net.preferIPv4Stack=true",
                 "-Djgroups.bind_addr=" + host.ipv4(),
                 "-cp",
-                System.getProperty("java.class.path")));
+                CLASS_PATH));
         command.addAll(jvmOptions);
         command.add(main.getName());
         command.addAll(arguments);
@@ -94,6 +99,11 @@ final class LoadProcess implements AutoCloseable {
             throw new IllegalStateException(command + " failed: " + line);
         }
         return line;
+    }
+
+    /** Suspends the program with SIGSTOP. */
+    void pause() {
+        CommandRunner.signal(process, "STOP");
     }
 
     long pid() {
