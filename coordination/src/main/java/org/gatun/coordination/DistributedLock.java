@@ -21,17 +21,17 @@ import org.gatun.coordination.Request.Op;
  * section 2.4): each request is a key of a session, and waits for the deletion of the one before it.
  */
 public final class DistributedLock {
-    /** The time that a request has for its round trips, even if it does not wait for a holder. */
-    private static final long MIN_CALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+    static final char SEPARATOR = 0;
 
-    private static final Comparator<Entry> BY_AGE = Comparator.comparingLong(Entry::revision);
+    /** The time that a request has for its commit, even if it does not wait for a holder. */
+    private static final long MIN_CALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Store store;
     private final String prefix;
 
     DistributedLock(final Store store, final String name) {
         this.store = store;
-        prefix = StoreMachine.RESERVED + name + StoreMachine.RESERVED;
+        prefix = StoreMachine.RESERVED + name + SEPARATOR;
     }
 
     /** Waits for the lock like {@link #tryAcquire}, without a timeout. */
@@ -54,18 +54,29 @@ public final class DistributedLock {
         final long startNs = System.nanoTime();
         final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         while (true) {
-            final Attempt attempt = new Attempt(store.lockSession(), startNs, timeoutNs);
+            final StoreSession session = store.lockSession();
+            final String key = prefix + session.key.substring(1) + "/" + StoreSession.SEQUENCE.incrementAndGet();
             LockGrant grant = null;
             try {
-                grant = new LockGrant(store, attempt.session, attempt.key, attempt.awaitTurn());
+                Reply place = call(
+                        session,
+                        new Request(Op.ENQUEUE, key, 0, session.key, Wire.EMPTY),
+                        startNs,
+                        Math.max(timeoutNs, MIN_CALL_TIMEOUT_NS));
+                final long token = place.number();
+                while (!place.entries().isEmpty()) {
+                    final String previous = place.entries().getFirst().key();
+                    place = call(session, new Request(Op.AWAIT, previous, 0, key, Wire.EMPTY), startNs, timeoutNs);
+                }
+                grant = new LockGrant(store, session, key, token);
                 return Optional.of(grant);
             } catch (final SessionEndedException e) {
-                attempt.session.end(e);
+                session.end(e);
             } catch (final TimeoutException e) {
                 return Optional.empty();
             } finally {
-                if (grant == null && attempt.session.isOpen()) {
-                    store.client.remove(attempt.key, new CompletableFuture<>());
+                if (grant == null && session.isOpen()) {
+                    store.client.remove(key, new CompletableFuture<>());
                 }
             }
         }
@@ -74,68 +85,17 @@ public final class DistributedLock {
     /** Returns the process that holds the lock, if any does. */
     public Optional<Member> holder() {
         return store.call(new Request(Op.LIST, prefix, 0)).entries().stream()
-                .min(BY_AGE)
+                .min(Comparator.comparingLong(Entry::revision))
                 .flatMap(Entry::owner);
     }
 
-    /** One place in the queue. */
-    private final class Attempt {
-        private final StoreSession session;
-        private final String key;
-        private final long startNs;
-        private final long timeoutNs;
-
-        Attempt(final StoreSession session, final long startNs, final long timeoutNs) {
-            this.session = session;
-            this.startNs = startNs;
-            this.timeoutNs = timeoutNs;
-            key = prefix + session.key + "/" + StoreSession.SEQUENCE.incrementAndGet();
-        }
-
-        /** Returns the revision of the key, once it is the oldest. */
-        long awaitTurn() throws InterruptedException, TimeoutException {
-            final long callTimeoutNs = Math.max(timeoutNs, MIN_CALL_TIMEOUT_NS);
-            final CompletableFuture<Reply> queued = call(new Request(Op.PUT, key, 0, session.key, Wire.EMPTY));
-            // This read shares the write's round trip, and is repeated if it has overtaken it.
-            CompletableFuture<Reply> listing = call(new Request(Op.LIST, prefix, 0));
-            try {
-                final long token = await(queued, callTimeoutNs).number();
-                while (true) {
-                    final Reply queue = await(listing, callTimeoutNs);
-                    final Optional<Entry> previous = queue.entries().stream()
-                            .filter(entry -> entry.revision() < token)
-                            .max(BY_AGE);
-                    if (previous.isPresent()) {
-                        await(
-                                call(new Request(
-                                        Op.AWAIT,
-                                        previous.get().key(),
-                                        previous.get().revision())),
-                                timeoutNs);
-                    } else if (queue.entries().stream()
-                            .anyMatch(entry -> entry.key().equals(key))) {
-                        return token;
-                    } else if (queue.number() > token) {
-                        throw new SessionEndedException("the store has removed the session");
-                    }
-                    listing = call(new Request(Op.LIST, prefix, 0));
-                }
-            } finally {
-                listing.cancel(false);
-            }
-        }
-
-        private CompletableFuture<Reply> call(final Request request) {
-            return session.bind(store.client.call(request));
-        }
-
-        private Reply await(final CompletableFuture<Reply> call, final long limitNs)
-                throws InterruptedException, TimeoutException {
-            try {
-                return store.await(call, limitNs - (System.nanoTime() - startNs));
-            } finally {
-                call.cancel(false);
-            }
+    private Reply call(final StoreSession session, final Request request, final long startNs, final long timeoutNs)
+            throws InterruptedException, TimeoutException {
+        final CompletableFuture<Reply> call = session.bind(store.client.call(request));
+        try {
+            return store.await(call, timeoutNs - (System.nanoTime() - startNs));
+        } finally {
+            call.cancel(false);
         }
     }
 }

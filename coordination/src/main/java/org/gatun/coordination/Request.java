@@ -25,11 +25,13 @@ record Request(Op op, String key, long argument, String session, byte[] value) {
         LIST,
         /** Waits for changes under a prefix after the revision in the argument. */
         WATCH,
-        /** Waits until the key no longer has the revision in the argument. */
-        AWAIT;
+        /** Waits until the key is gone. Returns what then precedes the key in {@code session}, or fails without that. */
+        AWAIT,
+        /** Creates a key in the queue of a lock, and returns the one that precedes it. */
+        ENQUEUE;
 
         boolean isWrite() {
-            return this == PUT || this == DELETE || this == ADD;
+            return this == PUT || this == DELETE || this == ADD || this == ENQUEUE;
         }
     }
 

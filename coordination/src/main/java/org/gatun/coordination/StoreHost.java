@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.Gatun;
@@ -19,6 +20,8 @@ import org.gatun.ipc.api.CsError;
  */
 final class StoreHost {
     private static final System.Logger LOG = System.getLogger(Store.class.getName());
+    /** How long to wait for another write, which tells the other replicas of a commit as well as a read does. */
+    private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     final StoreMachine machine = new StoreMachine();
     final Replica replica;
@@ -36,6 +39,8 @@ final class StoreHost {
 
     /** Whether a read is due even without a query. It tells the other replicas of a commit before their next tick. */
     private volatile boolean isReadDue;
+
+    private volatile long lastWriteNs;
     /** Whether all calls must be sent again after the next read. */
     private volatile boolean isResendDue = true;
 
@@ -70,6 +75,7 @@ final class StoreHost {
                     fail(future, e);
                 }
                 if (writesInFlight.decrementAndGet() == 0) {
+                    lastWriteNs = System.nanoTime();
                     isReadDue = true;
                     LockSupport.unpark(reader);
                 }
@@ -103,8 +109,11 @@ final class StoreHost {
 
     private void readUntilClosed() {
         while (!Thread.currentThread().isInterrupted()) {
-            if (queries.isEmpty() && !isResendDue && (!isReadDue || writesInFlight.get() > 0)) {
-                LockSupport.park(this);
+            final long idleNs = isReadDue && writesInFlight.get() == 0
+                    ? lastWriteNs + LINGER_NS - System.nanoTime()
+                    : Long.MAX_VALUE;
+            if (queries.isEmpty() && !isResendDue && idleNs > 0) {
+                LockSupport.parkNanos(this, idleNs);
                 continue;
             }
             isReadDue = false;

@@ -74,7 +74,18 @@ final class StoreMachine implements StateMachine {
             owned.remove(key);
         }
         change(new Entry(key, index, request.session(), request.value(), request.op() == Op.DELETE), changedKeys);
-        return Reply.of(index, List.of());
+        return Reply.of(index, request.op() == Op.ENQUEUE ? predecessorOf(key, index) : List.of());
+    }
+
+    /** Returns the next older key in a queue, if there is one. Its keys are equal up to their last NUL. */
+    private List<Entry> predecessorOf(final String key, final long revision) {
+        Entry found = null;
+        for (final Entry entry : list(key.substring(0, key.lastIndexOf(DistributedLock.SEPARATOR) + 1))) {
+            if (entry.revision() < revision && (found == null || entry.revision() > found.revision())) {
+                found = entry;
+            }
+        }
+        return found == null ? List.of() : List.of(found);
     }
 
     private Reply add(final long index, final Request request, final List<String> changedKeys) {
@@ -155,7 +166,15 @@ final class StoreMachine implements StateMachine {
         return switch (request.op()) {
             case LIST -> Reply.of(history.revision(), list(key));
             case WATCH -> history.after(request.argument(), changed -> matches(key, changed));
-            case AWAIT -> revisionOf(key) == request.argument() ? null : Reply.of(history.revision(), List.of());
+            case AWAIT -> {
+                final long waiter = revisionOf(request.session());
+                if (entries.containsKey(key)) {
+                    yield null;
+                }
+                yield waiter == 0
+                        ? Reply.failure(Status.SESSION_ENDED, "the store has removed the session")
+                        : Reply.of(history.revision(), predecessorOf(request.session(), waiter));
+            }
             default -> {
                 final Entry entry = entries.get(key);
                 yield Reply.of(history.revision(), entry == null ? List.of() : List.of(entry));

@@ -41,11 +41,9 @@ public final class StoreSession implements AutoCloseable {
             client.sessions.open.add(this);
             opened = bind(client.call(new Request(Op.PUT, key, Request.ANY)));
         }
-        opened.thenCompose(created -> bind(client.call(new Request(Op.AWAIT, key, created.number()))))
-                .whenComplete((reply, failure) -> end(
-                        failure == null
-                                ? new SessionEndedException("the store has removed the session")
-                                : Store.unwrap(failure)));
+        // This wait can only fail, because no key waits behind a session.
+        opened.thenCompose(created -> bind(client.call(new Request(Op.AWAIT, key, 0))))
+                .whenComplete((reply, failure) -> end(Store.unwrap(failure)));
     }
 
     static Member memberOf(final String key) {

@@ -178,7 +178,9 @@ class StoreTest extends StoreFixture {
         for (int i = 0; i < SessionMonitor.MAX_PROCESSES; i++) {
             cluster.connect(1).join("store.test", (from, message) -> {});
         }
-        assertEquals(CsError.NO_RESOURCES, assertThrows(GatunException.class, () -> open(2)).error());
+        assertEquals(
+                CsError.NO_RESOURCES,
+                assertThrows(GatunException.class, () -> open(2)).error());
     }
 
     @Test
