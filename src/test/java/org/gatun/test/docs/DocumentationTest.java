@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that the files, commands and tests named in the documentation exist, and that its example matches the source.
@@ -107,14 +109,15 @@ class DocumentationTest {
         }
     }
 
-    /** The first example in LIBRARY.md must appear in {@code Chat}, which {@code GatunTest} runs. */
-    @Test
-    void shouldShowExampleIdenticalToTestedSource() throws IOException {
-        final String page = Files.readString(CheckoutPaths.root().resolve("docs/LIBRARY.md"));
+    /** The first Java example of a page must appear in a program that {@code ExamplesTest} runs. */
+    @ParameterizedTest
+    @CsvSource({"README.md, LeaderJob", "docs/LIBRARY.md, Chat"})
+    void shouldShowExampleIdenticalToTestedSource(final String file, final String name) throws IOException {
+        final String page = Files.readString(CheckoutPaths.root().resolve(file));
         final int begin = page.indexOf(BEGIN) + BEGIN.length();
         final String example = page.substring(begin, page.indexOf("```", begin));
         final String program =
-                Files.readString(CheckoutPaths.root().resolve("examples/src/main/java/org/gatun/examples/Chat.java"));
+                Files.readString(CheckoutPaths.root().resolve("examples/src/main/java/org/gatun/examples/" + name + ".java"));
         assertTrue(program.contains(example.indent(MAIN_INDENT).replaceAll("(?m)^ +$", "")), example);
     }
 }

@@ -13,7 +13,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that the packages of each module have no dependency cycle, as docs/ARCHITECTURE.md states. */
 final class PackageCyclesTest {
     @ParameterizedTest
-    @ValueSource(strings = {"native-bindings", "ipc-shm", "engine", "sim", "client", "replica", "embedded", "tools"})
+    @ValueSource(
+            strings = {
+                "native-bindings",
+                "ipc-shm",
+                "engine",
+                "sim",
+                "client",
+                "replica",
+                "embedded",
+                "coordination",
+                "tools"
+            })
     void shouldHaveNoPackageCycle(final String module) {
         final Path directory = CheckoutPaths.root().resolve(module).resolve("target/classes");
         final JavaClasses classes = new ClassFileImporter().importPath(directory);
