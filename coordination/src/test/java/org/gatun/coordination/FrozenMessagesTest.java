@@ -1,0 +1,134 @@
+package org.gatun.coordination;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.gatun.Member;
+import org.gatun.coordination.Reply.Status;
+import org.gatun.coordination.Request.Op;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests that a store's messages, commands, results and snapshot keep the formats of release 1.0. Each line of the file
+ * has a name and bytes. With {@code -Dgatun.record=true}, the file is first replaced by what the current code writes.
+ */
+final class FrozenMessagesTest {
+    private static final Path FILE = Path.of("src/test/resources/frozen/messages.txt");
+    private static final HexFormat HEX = HexFormat.of();
+    private static final String SESSION = "\0session/3/4711/99/1";
+    private static final long CLIENT = 0x0102030405060708L;
+    private static final long FIRST_INDEX = 1000;
+    private static final List<Request> WRITES = List.of(
+            new Request(Op.PUT, SESSION, Request.ANY),
+            new Request(Op.PUT, "owned", 0, SESSION, "mine".getBytes(US_ASCII)),
+            new Request(Op.PUT, "gone", Request.ANY, "", "soon".getBytes(US_ASCII)),
+            new Request(Op.DELETE, "gone", FIRST_INDEX + 2),
+            new Request(Op.ADD, "sum", -5),
+            new Request(Op.PUT, "sum", 0));
+
+    private static final Map<String, String> FROZEN = new LinkedHashMap<>();
+
+    @BeforeAll
+    static void readFile() throws IOException {
+        if (Boolean.getBoolean("gatun.record")) {
+            Files.createDirectories(FILE.getParent());
+            Files.write(
+                    FILE,
+                    written().entrySet().stream()
+                            .map(line -> line.getKey() + " | " + line.getValue())
+                            .toList());
+        }
+        for (final String line : Files.readAllLines(FILE)) {
+            final String[] fields = line.split(" \\| ", -1);
+            FROZEN.put(fields[0], fields[1]);
+        }
+    }
+
+    /** Returns a message of each kind, for each operation and status. */
+    private static Map<String, Message> messages() {
+        final Map<String, Message> messages = new LinkedHashMap<>();
+        messages.put("offer", new Message.Offer(21));
+        messages.put("cancel", new Message.Cancel(CLIENT, 22));
+        messages.put("census", new Message.Census(List.of(1, 2, 3), List.of(SESSION)));
+        for (final Op op : Op.values()) {
+            final Request request = new Request(op, "k\u00e9y", 23, SESSION, "value".getBytes(US_ASCII));
+            messages.put("forward-" + op, new Message.Forward(21, new Call(CLIENT, 24, 22, request)));
+        }
+        final List<Entry> entries = List.of(
+                new Entry("owned", 25, SESSION, "value".getBytes(US_ASCII), false),
+                new Entry("gone", 26, "", Wire.EMPTY, true));
+        for (final Status status : Status.values()) {
+            final Reply reply = status == Status.OK ? Reply.of(27, entries) : Reply.failure(status, "why");
+            messages.put("response-" + status, new Message.Response(CLIENT, 24, reply));
+        }
+        return messages;
+    }
+
+    /** Returns what the current code writes: the messages, and then the commands, results and snapshot of a store. */
+    private static Map<String, String> written() throws IOException {
+        final Map<String, String> written = new LinkedHashMap<>();
+        messages().forEach((name, message) -> written.put(name, HEX.formatHex(Wire.encode(message, Message::write))));
+        final StoreMachine machine = new StoreMachine();
+        for (int i = 0; i < WRITES.size(); i++) {
+            final byte[] command = Wire.encode(new Call(CLIENT, i + 1, i, WRITES.get(i)), Call::write);
+            written.put("command-" + i, HEX.formatHex(command));
+            written.put("result-" + i, HEX.formatHex(machine.apply(FIRST_INDEX + i, ByteBuffer.wrap(command))));
+        }
+        written.put("snapshot", snapshotOf(machine));
+        return written;
+    }
+
+    private static String snapshotOf(final StoreMachine machine) throws IOException {
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        machine.snapshot(bytes);
+        return HEX.formatHex(bytes.toByteArray());
+    }
+
+    private static ByteBuffer frozen(final String name) {
+        return ByteBuffer.wrap(HEX.parseHex(FROZEN.get(name)));
+    }
+
+    @Test
+    void shouldWriteTheFrozenBytes() throws IOException {
+        final Map<String, String> written = written();
+        assertEquals(FROZEN.keySet(), written.keySet());
+        FROZEN.forEach((name, hex) -> assertEquals(hex, written.get(name), name));
+    }
+
+    @Test
+    void shouldReadEveryKindOfMessage() {
+        messages().forEach((name, expected) -> assertEquals(
+                HEX.formatHex(Wire.encode(expected, Message::write)),
+                HEX.formatHex(Wire.encode(Wire.decode(frozen(name), Message::read), Message::write)),
+                name));
+        assertEquals(
+                Set.of(Message.class.getPermittedSubclasses()),
+                messages().values().stream().map(Message::getClass).collect(Collectors.toSet()));
+    }
+
+    @Test
+    void shouldRestoreTheSnapshot() throws IOException {
+        final StoreMachine machine = new StoreMachine();
+        machine.restore(new ByteArrayInputStream(frozen("snapshot").array()));
+        assertEquals(FROZEN.get("snapshot"), snapshotOf(machine));
+        final List<Entry> entries = machine.list("");
+        assertEquals("[owned@1001, sum@1004]", entries.toString());
+        assertEquals(new Member(3, 4711, 99), entries.getFirst().owner().orElseThrow());
+        assertEquals("-5", new String(entries.getLast().value(), US_ASCII));
+        // The snapshot has the reply, so a repeated command is not applied again.
+        assertEquals(FROZEN.get("result-4"), HEX.formatHex(machine.apply(2 * FIRST_INDEX, frozen("command-4"))));
+    }
+}
