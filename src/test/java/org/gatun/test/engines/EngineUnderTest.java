@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.gatun.engine.runtime.logging.LogCatalogEntry;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Host;
 
@@ -34,6 +35,8 @@ public abstract class EngineUnderTest {
     private Path sharedMemory = SHARED_MEMORY;
     /** The root file system that provides /usr, or {@code null} for this machine's. */
     private Path distribution;
+
+    private Path image = CheckoutPaths.image();
 
     private Process process;
     /** Size of the log in bytes at the last start. */
@@ -98,6 +101,15 @@ public abstract class EngineUnderTest {
     /** Makes the daemon, from its next start, and its clients use the programs and libraries of another root. */
     public final void setDistribution(final Path root) {
         distribution = root;
+    }
+
+    /** Makes a Gatun engine run from another image than this checkout's, from its next start. */
+    public final void setImage(final Path directory) {
+        image = directory;
+    }
+
+    final Path image() {
+        return image;
     }
 
     /** Creates an engine of another kind with this one's configuration, state, log and distribution. */

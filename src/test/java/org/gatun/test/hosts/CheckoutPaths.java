@@ -25,14 +25,19 @@ public final class CheckoutPaths {
         return directory;
     }
 
+    /** Returns the directory of the built runtime image. */
+    public static Path image() {
+        return root().resolve("target/image");
+    }
+
     /** Returns the path of the built daemon. */
     public static Path gatund() {
-        return root().resolve("target/image/sbin/gatund");
+        return image().resolve("sbin/gatund");
     }
 
     /** Returns the path of the built {@code gatun} command. */
     public static Path gatun() {
-        return root().resolve("target/image/bin/gatun");
+        return image().resolve("bin/gatun");
     }
 
     /** Returns the source directory of the C programs that tests compile. */

@@ -1,0 +1,85 @@
+package org.gatun.test.compatibility;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
+
+/**
+ * The engine and the libraries of one commit. Immutable.
+ *
+ * @param image the directory of the runtime image
+ * @param classPath the libraries, and the programs of this checkout's tests
+ */
+record GatunBuild(String name, Path image, String classPath) {
+    /** Contains the builds of frozen commits, and nothing of the current one. */
+    static final Path FROZEN_BUILDS = CheckoutPaths.root().resolve("target/frozen");
+
+    private static final String COMMIT_FILE = "src/test/frozen-commit";
+    private static final String CLASS_PATH_FILE = "target/frozen.classpath";
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
+
+    static GatunBuild current() {
+        return new GatunBuild("current", CheckoutPaths.image(), System.getProperty("java.class.path"));
+    }
+
+    /** Returns the build of the commit that {@value #COMMIT_FILE} names. The first call for a commit runs Maven. */
+    static GatunBuild frozen() throws IOException, URISyntaxException {
+        final String commit =
+                Files.readString(CheckoutPaths.root().resolve(COMMIT_FILE)).strip();
+        if (!commit.matches("[0-9a-f]{40}")) {
+            throw new AssertionError(COMMIT_FILE + " must hold a full commit id: " + commit);
+        }
+        final Path tree = FROZEN_BUILDS.resolve(commit);
+        final Path stamp = tree.resolve(".built");
+        if (!Files.exists(stamp)) {
+            export(commit, tree);
+            build(tree);
+            Files.createFile(stamp);
+        }
+        final Path coordination = tree.resolve("coordination");
+        final Path programs = Path.of(GatunBuild.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        return new GatunBuild(
+                "frozen",
+                tree.resolve("target/image"),
+                String.join(
+                        File.pathSeparator,
+                        coordination.resolve("target/classes").toString(),
+                        Files.readString(coordination.resolve(CLASS_PATH_FILE)).strip(),
+                        programs.toString()));
+    }
+
+    private static void export(final String commit, final Path tree) throws IOException {
+        final String root = CheckoutPaths.root().toString();
+        final CommandRunner.Result found = CommandRunner.run("git", "-C", root, "cat-file", "-e", commit + "^{commit}");
+        if (!found.isSuccess()) {
+            throw new AssertionError("the history of " + root + " lacks the commit " + commit + ", which " + COMMIT_FILE
+                    + " names. In a shallow clone, run git fetch --unshallow\n" + found.output());
+        }
+        CommandRunner.run("rm", "-rf", tree.toString()).orThrow();
+        final Path archive = Files.createDirectories(tree).resolve("source.tar");
+        CommandRunner.run("git", "-C", root, "archive", "-o", archive.toString(), commit)
+                .orThrow();
+        CommandRunner.run("tar", "-C", tree.toString(), "-xf", archive.toString())
+                .orThrow();
+        Files.delete(archive);
+    }
+
+    /** Installs nothing in the local Maven repository. The build yields the CPUs to the tests that run beside it. */
+    private static void build(final Path tree) {
+        final String maven = "cd \"$0\" && . bin/jdk.sh && exec nice -n 10 mvn -B -ntp -q -Dstyle.color=never"
+                + " -pl tools,coordination -am -Dmaven.test.skip=true package"
+                + " dependency:build-classpath -Dmdep.outputFile=" + CLASS_PATH_FILE;
+        CommandRunner.run(List.of("bash", "-c", maven, tree.toString()), "", BUILD_TIMEOUT)
+                .orThrow();
+    }
+}
