@@ -110,10 +110,11 @@ final class FrozenMessagesTest {
 
     @Test
     void shouldReadEveryKindOfMessage() {
-        messages().forEach((name, expected) -> assertEquals(
-                HEX.formatHex(Wire.encode(expected, Message::write)),
-                HEX.formatHex(Wire.encode(Wire.decode(frozen(name), Message::read), Message::write)),
-                name));
+        messages()
+                .forEach((name, expected) -> assertEquals(
+                        HEX.formatHex(Wire.encode(expected, Message::write)),
+                        HEX.formatHex(Wire.encode(Wire.decode(frozen(name), Message::read), Message::write)),
+                        name));
         assertEquals(
                 Set.of(Message.class.getPermittedSubclasses()),
                 messages().values().stream().map(Message::getClass).collect(Collectors.toSet()));

@@ -204,7 +204,9 @@ class FrozenUpgradeTest {
             writer.command("read");
             awaitReports(writer, "counted ", 1);
             assertEquals(
-                    List.of("counted " + sums.size() + " " + grants.size()), writer.reports("counted "), writer::toString);
+                    List.of("counted " + sums.size() + " " + grants.size()),
+                    writer.reports("counted "),
+                    writer::toString);
             final Set<String> stored = reported(List.of(writer), "has ").collect(Collectors.toSet());
             assertEquals(Set.of(), difference(acknowledged, stored), "lost by " + writer);
             assertEquals(Set.of(), difference(stored, acknowledged), "never acknowledged, but read by " + writer);

@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.gatun.engine.FrozenFrames;
+import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.gatun.engine.service.TestSession;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.service.cmap.CmapService;
+import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.ipc.api.CsError;
-import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.CfgMessages;
-import org.gatun.engine.config.model.ConfigSummary;
+import org.gatun.ipc.message.RequestHeader;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -38,8 +38,7 @@ final class FrozenServiceMessagesTest {
     private final StatisticsMap statistics = new StatisticsMap();
     private final CmapService firstCmap = new CmapService(new StatisticsMap());
     private final TestNode one = new TestNode(ring, 1, firstCmap, new CfgService(), new CpgService());
-    private final TestNode two =
-            new TestNode(ring, 2, new CmapService(statistics), new CfgService(), new CpgService());
+    private final TestNode two = new TestNode(ring, 2, new CmapService(statistics), new CfgService(), new CpgService());
     private final Map<String, byte[]> sent = new HashMap<>();
     /** What node 2 has received from node 1 since the last {@link #keep}. */
     private final List<byte[]> received = new ArrayList<>();
@@ -60,7 +59,9 @@ final class FrozenServiceMessagesTest {
         final ConfigSummary summary = new ConfigSummary(Map.of("totem.token", "3000"), "a refusal", "a drift");
         firstCmap.setSummary(summary);
         ring.run();
-        assertEquals(summary, ConfigSummary.parse(statistics.get(ConfigSummary.key(1)).plain()));
+        assertEquals(
+                summary,
+                ConfigSummary.parse(statistics.get(ConfigSummary.key(1)).plain()));
         keep("summary");
     }
 

@@ -125,7 +125,9 @@ final class FrozenTotemFramesTest {
         }
         cluster.node(4).sendSafe(74);
         cluster.run(500);
-        assertEquals(List.of("2:72", "3:73", "2:72", "3:73", "3:73", "4:74"), cluster.node(1).takeEvents());
+        assertEquals(
+                List.of("2:72", "3:73", "2:72", "3:73", "3:73", "4:74"),
+                cluster.node(1).takeEvents());
         keepEnvelope("reservation-request", ExtensionEnvelope.RESERVATION_REQUEST);
         keepEnvelope("reservation-grant", ExtensionEnvelope.RESERVATION_GRANT);
         keepMcast("uniform-mcast", McastMessage.ACKNOWLEDGE_TO_ALL);
@@ -195,12 +197,12 @@ final class FrozenTotemFramesTest {
         cluster.node(NODES).kill();
         IntStream.range(1, NODES).forEach(id -> cluster.node(id).inject(notice));
         cluster.runUntil("an exclusion", 1000, all -> all.node(1).operational(1, 2, 3, 4, 5));
-        keep("join", frame -> frame.type() == TotemHeader.JOIN && frame.join().failed.size() > 0);
+        keep(
+                "join",
+                frame -> frame.type() == TotemHeader.JOIN && frame.join().failed.size() > 0);
         cluster.node(NODES).start();
         cluster.run(1000);
-        keep(
-                "commit-token",
-                frame -> frame.type() == TotemHeader.COMMIT_TOKEN && frame.commitToken().index == NODES);
+        keep("commit-token", frame -> frame.type() == TotemHeader.COMMIT_TOKEN && frame.commitToken().index == NODES);
     }
 
     private void isolate() {
@@ -228,15 +230,14 @@ final class FrozenTotemFramesTest {
         final Frame frame = wrap(bytes);
         assertTrue(frame.isValid(), name);
         final byte[] copy = new byte[bytes.length];
-        final String meaning =
-                switch (frame.type()) {
-                    case TotemHeader.JOIN -> join(frame, wrap(copy));
-                    case TotemHeader.MERGE_DETECT -> mergeDetect(frame, wrap(copy));
-                    case TotemHeader.COMMIT_TOKEN -> commitToken(frame, wrap(copy));
-                    case TotemHeader.ORF_TOKEN -> token(frame, wrap(copy));
-                    case TotemHeader.MCAST -> mcast(frame);
-                    default -> envelope(frame, wrap(copy));
-                };
+        final String meaning = switch (frame.type()) {
+            case TotemHeader.JOIN -> join(frame, wrap(copy));
+            case TotemHeader.MERGE_DETECT -> mergeDetect(frame, wrap(copy));
+            case TotemHeader.COMMIT_TOKEN -> commitToken(frame, wrap(copy));
+            case TotemHeader.ORF_TOKEN -> token(frame, wrap(copy));
+            case TotemHeader.MCAST -> mcast(frame);
+            default -> envelope(frame, wrap(copy));
+        };
         if (TIMED.contains(name)) {
             assertArrayEquals(bytes, copy, name);
         }
@@ -348,7 +349,9 @@ final class FrozenTotemFramesTest {
 
     private static List<LinkStateAdvertisement> advertisements(final Frame probe) {
         final List<LinkStateAdvertisement> all = new ArrayList<>();
-        for (int at = ExtensionEnvelope.BODY + Integer.BYTES; at < probe.length(); at += all.getLast().length()) {
+        for (int at = ExtensionEnvelope.BODY + Integer.BYTES;
+                at < probe.length();
+                at += all.getLast().length()) {
             all.add(LinkStateAdvertisement.decode(probe, at));
         }
         return all;

@@ -24,8 +24,13 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.gatun.engine.FrozenFrames;
 import org.gatun.engine.NativeBytes;
+import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
 import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
 import org.gatun.engine.transport.knet.crypto.KeyRing;
@@ -34,12 +39,7 @@ import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.frame.SessionDatagram;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.gatun.natives.crypto.CryptoProvider;
-import org.gatun.engine.config.TotemConfigReader;
-import org.gatun.engine.config.parser.ConfigFile;
-import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.sim.plan.ClusterPlan;
-import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.totem.TotemTransport;
 import org.junit.jupiter.api.Test;
 
 /**
