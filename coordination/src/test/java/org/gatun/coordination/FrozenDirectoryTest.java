@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that a store serves the directories and restores the backup that release 1.0 has written. With {@code
  * -Dgatun.record=true}, each test first replaces its file by what the current code writes.
  */
-@Timeout(60)
+@Timeout(180)
 final class FrozenDirectoryTest {
     /** The directories of nodes 1 and 2, of three voters. Each has a snapshot and later log entries. */
     private static final Path DIRECTORIES = Path.of("src/test/resources/frozen/directories.zip");

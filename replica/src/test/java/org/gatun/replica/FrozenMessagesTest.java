@@ -25,6 +25,7 @@ import org.gatun.Member;
 import org.gatun.StateLostException;
 import org.gatun.replica.Decision.Outcome;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that the replicas' messages keep the formats of release 1.0. Three replicas go through a scenario, in which they
@@ -49,6 +50,10 @@ final class FrozenMessagesTest {
     private final Map<String, String> named = new LinkedHashMap<>();
 
     private final List<String> sent = new ArrayList<>();
+
+    @TempDir
+    Path temporary;
+
     private List<Node> view = List.of();
     private String step = "start";
 
@@ -162,6 +167,18 @@ final class FrozenMessagesTest {
         }
     }
 
+    /** The order of a position's votes has no meaning, and differs between JVMs. */
+    private static byte[] withSortedVotes(final byte[] bytes) {
+        final ByteBuffer message = ByteBuffer.wrap(bytes.clone());
+        final byte kind = ReplicaMessages.getKind(message);
+        if (kind == ReplicaMessages.PROMISE || kind == ReplicaMessages.DECISION) {
+            Epoch.get(message);
+            final LogPosition position = LogPosition.get(message.duplicate());
+            position.with(position.voters(), new TreeMap<>(position.votes())).put(message);
+        }
+        return message.array();
+    }
+
     /** Decodes a message. The fields of most kinds are longs that only their handler decodes. */
     private String describe(final String hex) {
         final ByteBuffer message = ByteBuffer.wrap(HEX.parseHex(hex));
@@ -172,7 +189,8 @@ final class FrozenMessagesTest {
             case ReplicaMessages.DECISION -> {
                 final Decision decision = Decision.get(message);
                 yield header + " " + decision.outcome() + " leader="
-                        + decision.leader().nodeId() + ":" + decision.leader().pid() + describe(decision.start());
+                        + decision.leader().nodeId() + ":" + decision.leader().pid() + ":"
+                        + decision.leader().incarnation() + describe(decision.start());
             }
             case ReplicaMessages.COMMAND -> {
                 final Batch batch = ReplicaMessages.batchOf(message);
@@ -213,10 +231,10 @@ final class FrozenMessagesTest {
         private boolean isApplierHung;
 
         Node(final int node, final int pid) {
-            member = new Member(node, pid);
+            member = new Member(node, pid, 1000L + pid);
             core = new ReplicaCore(new ReplicaContext(
                     machine,
-                    new ReplicaContext.Settings(VOTERS, false, Set.of(), SimulatedGroup.TEMPORARY, 1 << 20, LOG_BYTES),
+                    new ReplicaContext.Settings(VOTERS, false, Set.of(), temporary, 1 << 20, LOG_BYTES),
                     null,
                     this,
                     () -> (long) step.hashCode() << Integer.SIZE | pid << 2,
@@ -247,7 +265,7 @@ final class FrozenMessagesTest {
         private void deliver(final List<Node> receivers, final ByteBuffer message) {
             final byte[] bytes = new byte[message.remaining()];
             message.duplicate().get(bytes);
-            final String hex = HEX.formatHex(bytes);
+            final String hex = HEX.formatHex(withSortedVotes(bytes));
             sent.add(hex);
             final String kind = kinds.get(ReplicaMessages.getKind(ByteBuffer.wrap(bytes)));
             named.put(step + "/" + kind, hex);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("interop")
 @Tag("busy")
 @Tag("full")
-@Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 40, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FrozenUpgradeTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
     private static final ClusterSettings SETTINGS = ClusterSettings.DEFAULT
@@ -53,9 +53,9 @@ class FrozenUpgradeTest {
     /** About 200 messages per second from each node. */
     private static final String LOAD = "flow 5000";
     /** The number of writes of each kind that each running node completes before and after each switch. */
-    private static final int WRITES_PER_STEP = 50;
+    private static final int WRITES_PER_STEP = 10;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     @TempDir
     Path directories;

@@ -1,6 +1,7 @@
 package org.gatun.engine.service.cpg;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
  */
 final class FrozenServiceMessagesTest {
     private static final long CRYPTO_SETTINGS = 0x1122334455667788L;
+    private static final long INCARNATION = 0x0102030405060708L;
 
     private final TestRing ring = new TestRing();
     private final StatisticsMap statistics = new StatisticsMap();
@@ -48,7 +50,7 @@ final class FrozenServiceMessagesTest {
         two.ring().listener(recordingListener());
         ring.install(1, 2);
         ring.run();
-        keep("sync");
+        received.clear();
         announceSummary();
         reload();
         joinAndSendDatagram();
@@ -84,14 +86,31 @@ final class FrozenServiceMessagesTest {
     private void joinAndSendDatagram() {
         final CpgClient sender = new CpgClient(one, 100).enableDatagrams();
         final CpgClient receiver = new CpgClient(two, 200).enableDatagrams();
-        assertEquals(CsError.OK, sender.join("g"));
-        assertEquals(CsError.OK, receiver.join("g"));
+        assertEquals(CsError.OK, receiver.joinAs("g", 22));
         ring.run();
-        keep("join");
         receiver.events();
+        assertEquals(CsError.OK, sender.joinAs("g", INCARNATION));
+        ring.run();
+        assertHasSender(receiver.events());
+        keep("join");
+
         sender.datagram(2, "vote", 4);
         assertEquals(List.of("datagram 1:100 vote"), receiver.events());
         keep("datagram");
+
+        // Node 2 learns of the member again from a join list.
+        ring.install(1);
+        ring.install(2);
+        ring.run();
+        receiver.events();
+        ring.install(1, 2);
+        ring.run();
+        assertHasSender(receiver.events());
+        keep("merge");
+    }
+
+    private static void assertHasSender(final List<String> events) {
+        assertTrue(events.toString().contains("joined[1:100#" + INCARNATION + "/"), events::toString);
     }
 
     private void keep(final String step) {
