@@ -34,6 +34,8 @@ final class StoreMachine implements StateMachine {
     static final String RESERVED = "\0";
 
     private static final int SNAPSHOT_FORMAT = 1;
+    /** Only a recovery skips this many log indexes: it skips about one for each nanosecond of the lost state's age. */
+    private static final long RECOVERY_GAP = 1_000_000;
 
     private final NavigableMap<String, Entry> entries = new ConcurrentSkipListMap<>();
     /** The keys of each session that has owned any. */
@@ -46,10 +48,18 @@ final class StoreMachine implements StateMachine {
     /** The footprint of the changes since all waiting queries were last evaluated. */
     private long changedBytes;
 
+    private long lastIndex;
+
     @Override
     public byte[] apply(final long index, final ByteBuffer command) {
         final Call call = Wire.decode(command, Call::read);
         final List<String> changedKeys = new ArrayList<>();
+        if (index - lastIndex > RECOVERY_GAP) {
+            // The lost commands may have acquired or released locks.
+            list(StoreSession.PREFIX)
+                    .forEach(session -> write(index, new Request(Op.DELETE, session.key(), Request.ANY), changedKeys));
+        }
+        lastIndex = index;
         final Reply reply = replies.apply(call, () -> write(index, call.request(), changedKeys));
         wake(changedKeys);
         return Wire.encode(reply, Reply::write);
@@ -210,12 +220,14 @@ final class StoreMachine implements StateMachine {
     @Override
     public Optional<SnapshotWriter> captureSnapshot() {
         final List<Entry> keys = List.copyOf(entries.values());
+        final long index = lastIndex;
         final long compacted = history.compacted();
         final List<Entry> changes = history.copy();
         final byte[] cache = Wire.encode(replies, ReplyCache::write);
         return Optional.of(out -> {
             final DataOutputStream data = new DataOutputStream(out);
             data.writeInt(SNAPSHOT_FORMAT);
+            data.writeLong(index);
             Wire.writeList(data, keys, Entry::write);
             data.writeLong(compacted);
             Wire.writeList(data, changes, Entry::write);
@@ -230,6 +242,7 @@ final class StoreMachine implements StateMachine {
         if (format != SNAPSHOT_FORMAT) {
             throw new IOException("not a snapshot of a store of this release: format=" + format);
         }
+        lastIndex = data.readLong();
         entries.clear();
         owned.clear();
         Wire.readList(data, Entry::read).forEach(this::store);

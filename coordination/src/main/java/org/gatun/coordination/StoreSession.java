@@ -10,8 +10,8 @@ import org.gatun.coordination.Request.Op;
 
 /**
  * The claim of a process to the keys that it {@linkplain Write#ownedBy owns}. The store deletes them when the session is
- * closed, its process exits, or a majority of the voters continue without its node. There is no timeout, so a process
- * that hangs keeps its session.
+ * closed, its process exits, a majority of the voters continue without its node, or the store continues from a lost
+ * state. There is no timeout, so a process that hangs keeps its session.
  *
  * <p>A session also ends as soon as any of that may have happened: the process has lost its engine, its engine has hung
  * for the token timeout, or a majority of the voters have left its view. It never resumes. Thread-safe.

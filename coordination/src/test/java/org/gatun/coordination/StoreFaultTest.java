@@ -1,0 +1,44 @@
+package org.gatun.coordination;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+/** Faults that need several processes on a node, or that come from other members of the group. */
+class StoreFaultTest extends StoreFixture {
+    /** The holder's process stays in a view with a majority, so only the store can tell it. */
+    @Test
+    void shouldNotifyAHolderWhoseAcquisitionTheSurvivorLacks() throws Exception {
+        final Store[] hosts = openAll();
+        final Store first = open(1);
+        final Store second = open(2);
+        first.lock("l").acquire().close();
+        hosts[3].get("ready");
+        cluster.partition(3);
+        final LockGrant held = first.lock("l").acquire();
+        loseMajority(hosts, first, second);
+        assertTrue(second.lock("l").acquire().fencingToken() > held.fencingToken());
+        await(held.whenLost());
+    }
+
+    @Test
+    void shouldFreeALockWhoseReleaseTheSurvivorLacks() throws Exception {
+        final Store[] hosts = openAll();
+        final Store first = open(1);
+        final Store second = open(2);
+        final LockGrant held = first.lock("l").acquire();
+        hosts[3].get("ready");
+        cluster.partition(3);
+        held.close();
+        loseMajority(hosts, first, second);
+        cluster.await(() -> second.lock("l").holder().isEmpty());
+    }
+
+    /** Replaces the replicas of nodes 1 and 2, which are in memory, and lets node 3 return. */
+    private void loseMajority(final Store[] hosts, final Store first, final Store second) {
+        hosts[1].close();
+        hosts[2].close();
+        cluster.await(() -> first.replica().isPresent() && second.replica().isPresent());
+        cluster.heal();
+    }
+}
