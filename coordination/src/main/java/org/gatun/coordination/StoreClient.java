@@ -290,7 +290,10 @@ final class StoreClient implements GroupListener {
 
     @Override
     public void onMessage(final Member from, final ByteBuffer bytes) {
-        final boolean isLocal = from.nodeId() == self().nodeId() && !from.equals(self());
+        if (from.nodeId() != self().nodeId()) {
+            // Not even the census of another node counts: its replica may have missed a change of the voters.
+            return;
+        }
         final Message message;
         try {
             message = Wire.decode(bytes, Message::read);
@@ -301,7 +304,7 @@ final class StoreClient implements GroupListener {
         if (message instanceof final Message.Census census) {
             sessions.onCensus(census, from.equals(self()));
         }
-        if (isLocal) {
+        if (!from.equals(self())) {
             post(() -> onLocalMessage(from, message));
         }
     }

@@ -2,6 +2,8 @@ package org.gatun.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+import org.gatun.Group;
 import org.junit.jupiter.api.Test;
 
 /** Faults that need several processes on a node, or that come from other members of the group. */
@@ -40,5 +42,18 @@ class StoreFaultTest extends StoreFixture {
         hosts[2].close();
         cluster.await(() -> first.replica().isPresent() && second.replica().isPresent());
         cluster.heal();
+    }
+
+    @Test
+    void shouldIgnoreTheVotersThatAnOutdatedNodeAnnounces() throws Exception {
+        final Store[] stores = openAll();
+        final Store other = open(1);
+        final LockGrant held = other.lock("l").acquire();
+        final Group outdated = cluster.connect(2).join("store.test", (from, message) -> {});
+        outdated.send(Wire.encode(new Message.Census(List.of(7, 8, 9), List.of()), Message::write));
+        // Each of these calls is ordered after the one before.
+        stores[2].put("a", bytes("x"));
+        other.get("a");
+        assertTrue(held.isHeld());
     }
 }
