@@ -6,12 +6,15 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A message in the group that all processes of a store join. It begins with a byte for its kind.
+ * A message in the group that all processes of a store join. It begins with {@link #MAGIC} and a byte for its kind.
  *
  * <p>A host offers a new random <i>connection</i> at each view. Each process of its node then sends all its pending calls
  * in order, and the host ignores calls on other connections. So a lost message never leaves a gap among the calls.
  */
 sealed interface Message {
+    /** "STO" and the version. */
+    int MAGIC = 0x53544f01;
+
     /** A host is ready for calls. */
     record Offer(long connection) implements Message {}
 
@@ -49,6 +52,7 @@ sealed interface Message {
 
     private static void writeHeader(final DataOutputStream out, final int kind, final long... fields)
             throws IOException {
+        out.writeInt(MAGIC);
         out.writeByte(kind);
         for (final long field : fields) {
             out.writeLong(field);
@@ -56,7 +60,7 @@ sealed interface Message {
     }
 
     static Message read(final DataInputStream in) throws IOException {
-        return switch (in.readByte()) {
+        return switch (in.readInt() == MAGIC ? in.readByte() : 0) {
             case 1 -> new Offer(in.readLong());
             case 2 -> new Forward(in.readLong(), Call.read(in));
             case 3 -> new Cancel(in.readLong(), in.readLong());

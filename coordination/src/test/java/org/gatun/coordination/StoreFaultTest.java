@@ -1,5 +1,6 @@
 package org.gatun.coordination;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -55,5 +56,22 @@ class StoreFaultTest extends StoreFixture {
         stores[2].put("a", bytes("x"));
         other.get("a");
         assertTrue(held.isHeld());
+    }
+
+    @Test
+    void shouldIgnoreTheMessagesOfAnotherProgram() {
+        final Store host = openAll()[1];
+        final Store other = open(1);
+        final Group stranger = cluster.connect(1).join("store.test", (from, message) -> {});
+        other.put("a", bytes("x"));
+        for (byte kind = 0; kind < 8; kind++) {
+            final byte[] message = new byte[64];
+            message[0] = kind;
+            stranger.send(message);
+        }
+        host.put("a", bytes("y"));
+        assertEquals("y", text(other.get("a").orElseThrow()));
+        host.close();
+        assertEquals("y", text(other.get("a").orElseThrow()));
     }
 }
