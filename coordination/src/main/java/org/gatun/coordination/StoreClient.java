@@ -43,8 +43,6 @@ final class StoreClient implements GroupListener {
     /** How long the host may take to rejoin a restarted engine, before another process takes its place. */
     private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Set<CsError> RETRIABLE_ERRORS = Set.of(CsError.LIBRARY, CsError.TRY_AGAIN, CsError.TIMEOUT);
-
     private record Pending(Request request, CompletableFuture<Reply> reply) {}
 
     private record CallId(long client, long number) {}
@@ -245,9 +243,12 @@ final class StoreClient implements GroupListener {
                 own.close();
             }
         } catch (final GatunException e) {
-            if (!started.isDone() || !RETRIABLE_ERRORS.contains(e.error())) {
+            if (!started.isDone() || closeReason.get() != null) {
                 throw e;
             }
+            // The former host may only hang, and still have the directory.
+            StoreHost.LOG.log(System.Logger.Level.WARNING, name + " will try again to start its replica: " + e);
+            takeoverNs = System.nanoTime() + REJOIN_TIMEOUT.toNanos();
         }
     }
 

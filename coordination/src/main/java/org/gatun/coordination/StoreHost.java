@@ -20,7 +20,7 @@ import org.gatun.ipc.api.CsError;
  * replica stops, because its caller sends it again to the next host. Thread-safe.
  */
 final class StoreHost {
-    private static final System.Logger LOG = System.getLogger(Store.class.getName());
+    static final System.Logger LOG = System.getLogger(Store.class.getName());
     /** How long to wait for another write, which tells the other replicas of a commit as well as a read does. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(1);
 

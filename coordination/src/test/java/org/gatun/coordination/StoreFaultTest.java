@@ -1,10 +1,17 @@
 package org.gatun.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.gatun.Gatun;
+import org.gatun.GatunException;
 import org.gatun.Group;
+import org.gatun.ipc.api.CsError;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Faults that need several processes on a node, or that come from other members of the group. */
@@ -73,5 +80,27 @@ class StoreFaultTest extends StoreFixture {
         assertEquals("y", text(other.get("a").orElseThrow()));
         host.close();
         assertEquals("y", text(other.get("a").orElseThrow()));
+    }
+
+    @Tag("full")
+    @Test
+    void shouldWaitForAHostThatHangsWhileItsEngineRestarts() throws Exception {
+        isDurable = true;
+        final Gatun gatun = cluster.connect(1);
+        track(Store.open(gatun, "test", options(1)));
+        final Store other = openAll()[1];
+        final Semaphore resumed = new Semaphore(0);
+        gatun.join("hang", (from, message) -> resumed.acquireUninterruptibly()).send("");
+        try {
+            cluster.await(resumed::hasQueuedThreads);
+            cluster.restartEngine(1);
+            final Store impatient = other.withTimeout(Duration.ofSeconds(8));
+            assertEquals(
+                    CsError.TIMEOUT,
+                    assertThrows(GatunException.class, () -> impatient.get("a")).error());
+        } finally {
+            resumed.release();
+        }
+        assertEquals(1, other.counter("c").incrementAndGet());
     }
 }
