@@ -5,11 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
+import org.gatun.Member;
+import org.gatun.View;
 import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +87,20 @@ class StoreFaultTest extends StoreFixture {
         assertEquals("y", text(other.get("a").orElseThrow()));
     }
 
+    @Test
+    void shouldKeepTheSessionOfAProcessThatAFullViewOmits() throws Exception {
+        final Store[] stores = openAll();
+        final LockGrant held = stores[3].lock("l").acquire();
+        stores[1].get("ready");
+        final List<Member> listed = new ArrayList<>(List.of(stores[1].client.self()));
+        while (listed.size() <= SessionMonitor.MAX_PROCESSES) {
+            listed.add(new Member(2, listed.size()));
+        }
+        stores[1].client.sessions.onView(new View(listed, List.of(), List.of()));
+        assertTrue(stores[2].lock("l").tryAcquire(Duration.ofMillis(500)).isEmpty());
+        assertTrue(held.isHeld());
+    }
+
     @Tag("full")
     @Test
     void shouldWaitForAHostThatHangsWhileItsEngineRestarts() throws Exception {
@@ -102,5 +121,26 @@ class StoreFaultTest extends StoreFixture {
             resumed.release();
         }
         assertEquals(1, other.counter("c").incrementAndGet());
+    }
+
+    @Test
+    void shouldNotSendTheWholeQueueToEachWaiter() throws Exception {
+        final int waiters = 40;
+        openAll();
+        final DistributedLock lock = open(1).lock("l");
+        final AtomicLong bytes = new AtomicLong();
+        cluster.connect(2).join("store.test", (from, message) -> bytes.addAndGet(message.remaining()));
+        final List<CompletableFuture<Boolean>> turns = new ArrayList<>();
+        while (turns.size() < waiters) {
+            turns.add(inBackground(() -> {
+                try (LockGrant grant = lock.acquire()) {
+                    return grant.isHeld();
+                }
+            }));
+        }
+        for (final CompletableFuture<Boolean> turn : turns) {
+            assertTrue(turn.get());
+        }
+        assertTrue(bytes.get() < 3000L * waiters, () -> "bytes per waiter: " + bytes.get() / waiters);
     }
 }
