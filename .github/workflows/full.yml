@@ -17,8 +17,11 @@ jobs:
       image: debian:12
       options: --privileged --init --shm-size=4g
     steps:
+      - run: apt-get -qq update && apt-get -qq -y --no-install-recommends install ca-certificates git maven
       - uses: actions/checkout@v4
-      - run: apt-get -qq update && apt-get -qq -y --no-install-recommends install maven
+        with:
+          fetch-depth: 0 # The upgrade test builds the frozen commit.
+      - run: git config --global --add safe.directory "$PWD"
       - uses: actions/setup-java@v4
         with:
           distribution: temurin

@@ -54,7 +54,7 @@ final class StoreMachine implements StateMachine {
     public byte[] apply(final long index, final ByteBuffer command) {
         final Call call = Wire.decode(command, Call::read);
         final List<String> changedKeys = new ArrayList<>();
-        if (index - lastIndex > RECOVERY_GAP) {
+        if (Math.abs(index - lastIndex) > RECOVERY_GAP) {
             // The lost commands may have acquired or released locks.
             list(StoreSession.PREFIX)
                     .forEach(session -> write(index, new Request(Op.DELETE, session.key(), Request.ANY), changedKeys));

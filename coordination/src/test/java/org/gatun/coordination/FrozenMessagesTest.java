@@ -37,7 +37,9 @@ final class FrozenMessagesTest {
             new Request(Op.PUT, "gone", Request.ANY, "", "soon".getBytes(US_ASCII)),
             new Request(Op.DELETE, "gone", FIRST_INDEX + 2),
             new Request(Op.ADD, "sum", -5),
-            new Request(Op.PUT, "sum", 0));
+            new Request(Op.PUT, "sum", 0),
+            new Request(Op.ENQUEUE, "\0lock/l\0b", 0, SESSION, Wire.EMPTY),
+            new Request(Op.ENQUEUE, "\0lock/l\0a", 0, SESSION, Wire.EMPTY));
 
     private static final Map<String, String> FROZEN = new LinkedHashMap<>();
 
@@ -83,7 +85,7 @@ final class FrozenMessagesTest {
         messages().forEach((name, message) -> written.put(name, HEX.formatHex(Wire.encode(message, Message::write))));
         final StoreMachine machine = new StoreMachine();
         for (int i = 0; i < WRITES.size(); i++) {
-            final byte[] command = Wire.encode(new Call(CLIENT, i + 1, i, WRITES.get(i)), Call::write);
+            final byte[] command = Wire.encode(new Call(CLIENT, i + 1, Math.min(i, 4), WRITES.get(i)), Call::write);
             written.put("command-" + i, HEX.formatHex(command));
             written.put("result-" + i, HEX.formatHex(machine.apply(FIRST_INDEX + i, ByteBuffer.wrap(command))));
         }

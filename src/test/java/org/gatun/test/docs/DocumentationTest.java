@@ -116,8 +116,8 @@ class DocumentationTest {
         final String page = Files.readString(CheckoutPaths.root().resolve(file));
         final int begin = page.indexOf(BEGIN) + BEGIN.length();
         final String example = page.substring(begin, page.indexOf("```", begin));
-        final String program =
-                Files.readString(CheckoutPaths.root().resolve("examples/src/main/java/org/gatun/examples/" + name + ".java"));
+        final String program = Files.readString(
+                CheckoutPaths.root().resolve("examples/src/main/java/org/gatun/examples/" + name + ".java"));
         assertTrue(program.contains(example.indent(MAIN_INDENT).replaceAll("(?m)^ +$", "")), example);
     }
 }
