@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Chooses one leader among the processes of a {@link Store}, in the order in which they have asked. Leadership is a
  * {@link DistributedLock}, with the same guarantees. Thread-safe.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
 public final class LeaderElection {
     /** The work of a leader. */
     @FunctionalInterface

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
  * One acquisition of a {@link DistributedLock}. It is lost whenever a {@link StoreSession} of this process would end, and
  * is never regained. Thread-safe.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
 public final class LockGrant implements AutoCloseable {
     /** Completes normally at the release, and exceptionally at the loss. */
     final CompletableFuture<Boolean> released;

@@ -58,6 +58,7 @@ record Reply(Status status, String message, long number, List<Entry> entries) {
         };
     }
 
+    @SuppressWarnings("EnumOrdinal") // The ordinal is the documented encoding.
     void write(final DataOutputStream out) throws IOException {
         out.writeByte(status.ordinal());
         out.writeUTF(message);

@@ -39,6 +39,7 @@ record Request(Op op, String key, long argument, String session, byte[] value) {
         this(op, key, argument, "", Wire.EMPTY);
     }
 
+    @SuppressWarnings("EnumOrdinal") // The ordinal is the documented encoding.
     void write(final DataOutputStream out) throws IOException {
         out.writeByte(op.ordinal());
         out.writeUTF(key);

@@ -21,6 +21,7 @@ import org.gatun.client.CmapValue;
  * is missing from such a view only if a majority of the voters have left its own, or it has lost its engine. It ends its
  * sessions in both cases, so a removal is right however late it is committed. Thread-safe.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
 final class SessionMonitor {
     /** The engine lists only 128 members of a group, so a longer view than this may be incomplete. */
     static final int MAX_PROCESSES = 127;

@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The store needs the event thread of its connection: the connection must not be polled by the caller, a listener must
  * not call blocking methods, and a slow listener delays the notice that a lock is lost. Thread-safe.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
 public final class Store implements AutoCloseable {
     /** Runs the application's dependent actions, which may block. */
     static final Executor CALLBACKS = Thread::startVirtualThread;

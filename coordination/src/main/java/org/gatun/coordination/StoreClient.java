@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * StoreHost host}, and the others send it their calls as {@linkplain Message messages}. Thread-safe: the fields that are
  * neither volatile nor concurrent are confined to the worker.
  */
+// The dependent actions do not throw, and futures are compared by identity.
+@SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
 final class StoreClient implements GroupListener {
     private static final Duration TICK = Duration.ofMillis(100);
     /** How long the host may take to rejoin a restarted engine, before another process takes its place. */

@@ -19,6 +19,8 @@ import org.gatun.ipc.api.CsError;
  * A node's replica of a store, which executes the calls of all processes of that node. A call gets no reply if the
  * replica stops, because its caller sends it again to the next host. Thread-safe.
  */
+// The dependent actions do not throw, and futures are compared by identity.
+@SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
 final class StoreHost {
     static final System.Logger LOG = System.getLogger(Store.class.getName());
     /** How long to wait for another write, which tells the other replicas of a commit as well as a read does. */

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * revision of what it changes. A session is a key too, and its deletion deletes the keys that it owns. Confined to the
  * replica's state machine thread, except where noted.
  */
+// The dependent actions do not throw, and futures are compared by identity.
+@SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
 final class StoreMachine implements StateMachine {
     /** The first character of the keys of sessions and locks, which applications cannot name. */
     static final String RESERVED = "\0";

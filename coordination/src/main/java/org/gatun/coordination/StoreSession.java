@@ -16,6 +16,8 @@ import org.gatun.coordination.Request.Op;
  * <p>A session also ends as soon as any of that may have happened: the process has lost its engine, its engine has hung
  * for the token timeout, or a majority of the voters have left its view. It never resumes. Thread-safe.
  */
+// The dependent actions do not throw, and futures are compared by identity.
+@SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
 public final class StoreSession implements AutoCloseable {
     static final String PREFIX = StoreMachine.RESERVED + "session/";
     /** Makes the keys of this process's sessions and locks unique. */

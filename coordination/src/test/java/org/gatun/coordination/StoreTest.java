@@ -91,20 +91,19 @@ class StoreTest extends StoreFixture {
         stores[1].put("w/1", bytes("one"));
         stores[1].put("other", bytes(""));
         stores[1].delete("w/0");
-        try (StoreWatch watch = open(3).watch("w/", seen)) {
-            final List<Entry> changes = watch.take();
-            assertEquals(List.of("w/1", "w/0"), keys(changes));
-            assertTrue(changes.getLast().isDeleted());
-            assertEquals(List.of(), watch.poll(Duration.ofMillis(20)));
-            final long revision = stores[2].put("w/2", bytes(""));
-            assertEquals(List.of("w/2"), keys(watch.take()));
-            assertEquals(revision, watch.revision());
-            final CompletableFuture<List<Entry>> blocked = inBackground(watch::take);
-            watch.close();
-            assertInstanceOf(
-                    GatunException.class,
-                    assertThrows(ExecutionException.class, () -> await(blocked)).getCause());
-        }
+        final StoreWatch watch = open(3).watch("w/", seen);
+        final List<Entry> changes = watch.take();
+        assertEquals(List.of("w/1", "w/0"), keys(changes));
+        assertTrue(changes.getLast().isDeleted());
+        assertEquals(List.of(), watch.poll(Duration.ofMillis(20)));
+        final long revision = stores[2].put("w/2", bytes(""));
+        assertEquals(List.of("w/2"), keys(watch.take()));
+        assertEquals(revision, watch.revision());
+        final CompletableFuture<List<Entry>> blocked = inBackground(watch::take);
+        watch.close();
+        assertInstanceOf(
+                GatunException.class,
+                assertThrows(ExecutionException.class, () -> await(blocked)).getCause());
     }
 
     @Test
