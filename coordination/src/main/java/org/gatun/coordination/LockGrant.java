@@ -34,7 +34,7 @@ public final class LockGrant implements AutoCloseable {
 
     /** Returns whether the grant is neither released nor lost, as far as this process knows. */
     public boolean isHeld() {
-        return !released.isDone();
+        return !released.isDone() && session.isOpen();
     }
 
     /**

@@ -23,9 +23,11 @@ final class ReplyCache {
     Reply apply(final Call call, final Supplier<Reply> write) {
         final TreeMap<Long, Reply> replies = clients.computeIfAbsent(call.client(), id -> new TreeMap<>());
         if (!replies.isEmpty() && call.number() <= replies.lastKey()) {
+            // That happens around a recovery, which ends the sessions too. The waiter for a lock then queues again.
+            final Status status =
+                    call.request().key().startsWith(StoreMachine.RESERVED) ? Status.SESSION_ENDED : Status.FAILED;
             return replies.getOrDefault(
-                    call.number(),
-                    Reply.failure(Status.FAILED, "a later write of this process has overtaken this one"));
+                    call.number(), Reply.failure(status, "a later write of this process has overtaken this one"));
         }
         replies.headMap(call.firstPending()).clear();
         final Reply reply = write.get();

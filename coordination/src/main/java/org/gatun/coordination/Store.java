@@ -78,11 +78,11 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Opens a store, which is created if no voter has it. Does not wait for other nodes.
+     * Opens a store, which is created if no voter has it. Waits only for the transfer of a state that is reachable.
      *
      * <p>With a {@linkplain ReplicaOptions#withDirectory directory}, every write that has returned survives a restart of
      * all nodes. Without one, the store is volatile: if a majority of its replicas exit together, it continues from the
-     * most recent copy that is left, or else empty.
+     * most recent copy that is left, or else empty, once every voter runs again.
      *
      * @param name the store's name, at most 114 bytes in UTF-8; its group is named {@code store.} followed by this name
      * @throws GatunException EXIST if this process has the store open; NO_RESOURCES if too many others have; see also {@link Gatun#replicate(String,

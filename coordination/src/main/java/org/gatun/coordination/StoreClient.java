@@ -45,6 +45,9 @@ final class StoreClient implements GroupListener {
     /** How long the host may take to rejoin a restarted engine, before another process takes its place. */
     private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(5);
 
+    /** A failed takeover is repeated after delays that double up to this, which takes about a minute in all. */
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
+
     private record Pending(Request request, CompletableFuture<Reply> reply) {}
 
     private record CallId(long client, long number) {}
@@ -78,6 +81,7 @@ final class StoreClient implements GroupListener {
     private long connection;
 
     private long lastNumber;
+    private Duration retryDelay = TICK;
     /** The time from which this process may become the host, or {@code null} while it is not in the group. */
     private @Nullable Long takeoverNs;
 
@@ -127,6 +131,11 @@ final class StoreClient implements GroupListener {
 
     Optional<Replica> replica() {
         return Optional.ofNullable(host).map(running -> running.replica);
+    }
+
+    /** Returns whether this process has left the group, which the others may see before its sessions have ended. */
+    boolean hasLeft() {
+        return Objects.requireNonNull(group).isClosed();
     }
 
     void checkMayBlock() {
@@ -187,6 +196,10 @@ final class StoreClient implements GroupListener {
     }
 
     private void dispatch(final long number, final Pending waiting) {
+        if (takeoverNs == null) {
+            // The replica may rejoin first, and would then open a session whose process is in no view.
+            return;
+        }
         final Call call = new Call(id, number, pendingWrites.isEmpty() ? 0 : pendingWrites.first(), waiting.request);
         final StoreHost own = host;
         if (own != null && isHostReady) {
@@ -199,6 +212,14 @@ final class StoreClient implements GroupListener {
     @Override
     public void onJoin(final Group joined) {
         group = joined;
+        Thread.ofPlatform()
+                .name("gatun-store-monitor")
+                .daemon()
+                .start(() -> runOrClose(() -> {
+                    // Closing the connection calls no listener.
+                    joined.awaitClosed();
+                    close();
+                }));
         worker.scheduleWithFixedDelay(
                 () -> runOrClose(this::onTick), TICK.toNanos(), TICK.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -212,8 +233,9 @@ final class StoreClient implements GroupListener {
 
     @Override
     public void onDisconnect() {
-        sessions.endAll("this process has lost its engine");
+        // First, because the waiters of the ended sessions make new calls at once.
         post(() -> takeoverNs = null);
+        sessions.endAll("this process has lost its engine");
     }
 
     private void followView(final View view) {
@@ -225,6 +247,7 @@ final class StoreClient implements GroupListener {
         if (takeoverNs == null) {
             takeoverNs = System.nanoTime() + (view.gap().isPresent() ? REJOIN_TIMEOUT.toNanos() : 0);
             predecessors.addAll(view.members());
+            pending.forEach(this::dispatch);
         }
         predecessors.retainAll(view.members());
         predecessors.removeIf(member -> member.nodeId() != self().nodeId() || member.equals(self()));
@@ -245,12 +268,13 @@ final class StoreClient implements GroupListener {
                 own.close();
             }
         } catch (final GatunException e) {
-            if (!started.isDone() || closeReason.get() != null) {
+            if (!started.isDone() || closeReason.get() != null || retryDelay.compareTo(MAX_RETRY_DELAY) > 0) {
                 throw e;
             }
             // The former host may only hang, and still have the directory.
             StoreHost.LOG.log(System.Logger.Level.WARNING, name + " will try again to start its replica: " + e);
-            takeoverNs = System.nanoTime() + REJOIN_TIMEOUT.toNanos();
+            takeoverNs = System.nanoTime() + retryDelay.toNanos();
+            retryDelay = retryDelay.multipliedBy(2);
         }
     }
 
@@ -281,9 +305,6 @@ final class StoreClient implements GroupListener {
         final StoreHost own = host;
         if (own != null && own.isStopped()) {
             own.replica.awaitClosed();
-            close();
-        } else if (Objects.requireNonNull(group).isClosed()) {
-            group.awaitClosed();
             close();
         } else {
             takeOverIfDue();
@@ -318,6 +339,7 @@ final class StoreClient implements GroupListener {
             case Message.Offer(long offered) -> {
                 if (host == null) {
                     connection = offered;
+                    retryDelay = TICK;
                     pending.forEach(this::dispatch);
                 }
             }

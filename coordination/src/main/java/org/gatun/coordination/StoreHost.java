@@ -26,7 +26,7 @@ final class StoreHost {
     /** How long to wait for another write, which tells the other replicas of a commit as well as a read does. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    final StoreMachine machine = new StoreMachine();
+    final StoreMachine machine = new StoreMachine(this::requestResend);
     final Replica replica;
 
     private final String name;
@@ -92,11 +92,15 @@ final class StoreHost {
 
     private void fail(final CompletableFuture<Reply> future, final GatunException failure) {
         if (failure instanceof final StateLostException loss && canRecover(loss)) {
-            isResendDue = true;
-            LockSupport.unpark(reader);
+            requestResend();
         } else if (!isStopped()) {
             future.complete(Reply.failure(failure));
         }
+    }
+
+    private void requestResend() {
+        isResendDue = true;
+        LockSupport.unpark(reader);
     }
 
     private boolean canRecover(final StateLostException loss) {

@@ -45,12 +45,23 @@ final class StoreMachine implements StateMachine {
     /** The queries of this replica that wait for a change. They are not replicated, and any thread may remove one. */
     private final Map<CompletableFuture<Reply>, Request> waiting = new ConcurrentHashMap<>();
 
+    private final Runnable onRestore;
+
     private ChangeHistory history = new ChangeHistory(0, List.of());
     private ReplyCache replies = new ReplyCache();
     /** The footprint of the changes since all waiting queries were last evaluated. */
     private long changedBytes;
 
     private long lastIndex;
+
+    /**
+     * Creates an empty store.
+     *
+     * @param onRestore must have the waiting queries evaluated again later, because a backup may be restored on trial
+     */
+    StoreMachine(final Runnable onRestore) {
+        this.onRestore = onRestore;
+    }
 
     @Override
     public byte[] apply(final long index, final ByteBuffer command) {
@@ -196,7 +207,8 @@ final class StoreMachine implements StateMachine {
 
     private void wake(final List<String> changedKeys) {
         if (changedBytes >= ChangeHistory.PROGRESS_BYTES) {
-            wakeAll();
+            changedBytes = 0;
+            waiting.forEach((future, request) -> query(request, future));
             return;
         }
         for (final Map.Entry<CompletableFuture<Reply>, Request> query : waiting.entrySet()) {
@@ -207,11 +219,6 @@ final class StoreMachine implements StateMachine {
                 }
             }
         }
-    }
-
-    private void wakeAll() {
-        changedBytes = 0;
-        waiting.forEach((future, request) -> query(request, future));
     }
 
     @Override
@@ -250,6 +257,6 @@ final class StoreMachine implements StateMachine {
         Wire.readList(data, Entry::read).forEach(this::store);
         history = new ChangeHistory(data.readLong(), Wire.readList(data, Entry::read));
         replies = ReplyCache.read(data);
-        wakeAll();
+        onRestore.run();
     }
 }

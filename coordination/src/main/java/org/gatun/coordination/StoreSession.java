@@ -76,7 +76,7 @@ public final class StoreSession implements AutoCloseable {
 
     /** Returns whether the session has not ended, as far as this process knows. */
     public boolean isOpen() {
-        return !cause.isDone();
+        return !cause.isDone() && !store.client.hasLeft();
     }
 
     /** Returns a new future that completes, on a virtual thread, when the session has ended for any reason. */

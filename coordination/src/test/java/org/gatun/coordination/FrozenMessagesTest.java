@@ -83,7 +83,7 @@ final class FrozenMessagesTest {
     private static Map<String, String> written() throws IOException {
         final Map<String, String> written = new LinkedHashMap<>();
         messages().forEach((name, message) -> written.put(name, HEX.formatHex(Wire.encode(message, Message::write))));
-        final StoreMachine machine = new StoreMachine();
+        final StoreMachine machine = new StoreMachine(() -> {});
         for (int i = 0; i < WRITES.size(); i++) {
             final byte[] command = Wire.encode(new Call(CLIENT, i + 1, Math.min(i, 4), WRITES.get(i)), Call::write);
             written.put("command-" + i, HEX.formatHex(command));
@@ -124,7 +124,7 @@ final class FrozenMessagesTest {
 
     @Test
     void shouldRestoreTheSnapshot() throws IOException {
-        final StoreMachine machine = new StoreMachine();
+        final StoreMachine machine = new StoreMachine(() -> {});
         machine.restore(new ByteArrayInputStream(frozen("snapshot").array()));
         assertEquals(FROZEN.get("snapshot"), snapshotOf(machine));
         final List<Entry> entries = machine.list("");

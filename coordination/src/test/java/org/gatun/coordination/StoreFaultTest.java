@@ -1,6 +1,7 @@
 package org.gatun.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,11 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
 import org.gatun.Member;
+import org.gatun.Replica;
 import org.gatun.View;
 import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Tag;
@@ -98,6 +102,40 @@ class StoreFaultTest extends StoreFixture {
         }
         stores[1].client.sessions.onView(new View(listed, List.of(), List.of()));
         assertTrue(stores[2].lock("l").tryAcquire(Duration.ofMillis(500)).isEmpty());
+        assertTrue(held.isHeld());
+    }
+
+    @Test
+    void shouldOpenNoSessionWhileTheProcessIsOutsideTheGroup() throws Exception {
+        final Store[] stores = openAll();
+        stores[1].client.onDisconnect();
+        final CompletableFuture<LockGrant> waiter = inBackground(stores[1].lock("l")::acquire);
+        assertThrows(TimeoutException.class, () -> waiter.get(300, TimeUnit.MILLISECONDS));
+        cluster.restartEngine(1);
+        assertTrue(await(waiter).isHeld());
+    }
+
+    @Test
+    void shouldLoseTheLockWithTheConnection() throws Exception {
+        final Gatun gatun = cluster.connect(1);
+        final Store store = track(Store.open(gatun, "test"));
+        open(2);
+        open(3);
+        final LockGrant held = store.lock("l").acquire();
+        gatun.close();
+        assertFalse(held.isHeld());
+        await(held.whenLost());
+    }
+
+    @Test
+    void shouldKeepLocksWhenTheRestoreOfABackupIsRefused() throws Exception {
+        final Store store = openAll()[1];
+        final Replica replica = store.replica().orElseThrow();
+        replica.backup(directory.resolve("backup"), TIMEOUT);
+        final LockGrant held = store.lock("l").acquire();
+        store.get("after the session's own query");
+        assertThrows(GatunException.class, () -> replica.recoverFromBackup(directory.resolve("backup"), TIMEOUT));
+        store.get("ready");
         assertTrue(held.isHeld());
     }
 
