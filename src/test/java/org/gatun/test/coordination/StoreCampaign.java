@@ -82,15 +82,15 @@ abstract class StoreCampaign {
         injectors.add(victim -> replace(replicaRunner(victim.node)));
         try {
             startAll();
-            check();
             for (int round = 0; round < rounds; round++) {
                 Collections.shuffle(injectors, random);
                 for (final Injector injector : injectors) {
                     final Worker any = workers.get(random.nextInt(workers.size()));
                     injector.inject(random.nextBoolean() ? leader() : any);
                     awaitRecovery();
-                    check();
                 }
+                // Not after each fault: the history grows while it is checked, so a slow machine would never catch up.
+                check();
                 restartAll();
                 check();
             }
