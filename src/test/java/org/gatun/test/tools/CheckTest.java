@@ -56,7 +56,7 @@ class CheckTest {
             cluster.start();
             for (final EngineUnderTest engine : cluster.engines()) {
                 final CommandRunner.Result result = check(cluster, engine);
-                assertTrue(result.isSuccess(), result::output);
+                assertTrue(result.isSuccess(), () -> "status " + result.status() + ": " + result.output());
                 assertTrue(result.output().contains("would change nothing on this node"), result::output);
             }
             cluster.engines()
