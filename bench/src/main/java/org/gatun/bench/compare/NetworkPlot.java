@@ -77,17 +77,20 @@ final class NetworkPlot {
         }
     }
 
-    /** Returns the charts from top to bottom: by node count and, if the rows differ in loss, by loss. */
+    /** Returns the charts from top to bottom: by node count and by loss, as far as the rows differ in them. */
     static List<JFreeChart> charts(final Results results) {
         final List<NetworkScenario> rows =
                 results.rows().stream().map(NetworkScenario::parse).toList();
         final List<JFreeChart> charts = new ArrayList<>();
-        charts.add(chart(results, series(rows, NetworkScenario.NODES), NetworkScenario.NODES, "nodes"));
+        final List<NetworkScenario> byNodes = series(rows, NetworkScenario.NODES);
         final List<NetworkScenario> byLoss = series(rows, NetworkScenario.LOSS);
+        if (byNodes.size() > 1 || byLoss.size() == 1) {
+            charts.add(chart(results, byNodes, NetworkScenario.NODES, "nodes"));
+        }
         if (byLoss.size() > 1) {
             charts.add(chart(results, byLoss, NetworkScenario.LOSS, "loss (%)"));
-            charts.getLast().removeLegend();
         }
+        charts.stream().skip(1).forEach(JFreeChart::removeLegend);
         final String warnings = results.warnings();
         final TextTitle footer =
                 new TextTitle(results.conditions() + (warnings.isEmpty() ? "" : ". In some rows: " + warnings), FONT);
