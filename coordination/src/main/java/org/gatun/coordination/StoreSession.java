@@ -39,7 +39,7 @@ public final class StoreSession implements AutoCloseable {
         final Member self = client.self();
         key = PREFIX + self.nodeId() + "/" + self.pid() + "/" + self.incarnation() + "/" + SEQUENCE.incrementAndGet();
         synchronized (this) {
-            // Whoever ends the session from here on deletes its key after this write.
+            // A concurrent call of end() then deletes the key after this write.
             client.sessions.open.add(this);
             opened = bind(client.call(new Request(Op.PUT, key, Request.ANY)));
         }
