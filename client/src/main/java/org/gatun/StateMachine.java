@@ -30,6 +30,16 @@ public interface StateMachine {
     byte @Nullable [] apply(long index, ByteBuffer command);
 
     /**
+     * Marks the point in the log at which commands may have been lost, for example to revoke what they may have granted.
+     * Every recovery adds such a point, and so does {@link Replica#initialize}, because a first start looks like the loss
+     * of all copies. Like {@link #apply}, this may change the state and must be deterministic. Any exception stops the
+     * replica like an {@link Error} in {@code apply}. By default it does nothing.
+     *
+     * @param index the position in the log, which no command has
+     */
+    default void onRecovery(final long index) {}
+
+    /**
      * Writes the complete state for {@link #restore}, without changing it. This is called once when the replica starts,
      * for each backup and transfer, and occasionally to shorten a durable log. All but the first MiB is kept in a temporary
      * file, in the replica's directory or else in {@code java.io.tmpdir}.

@@ -12,7 +12,6 @@ import org.gatun.GatunException;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.StateLostException;
-import org.gatun.coordination.Request.Op;
 import org.gatun.ipc.api.CsError;
 
 /**
@@ -165,10 +164,6 @@ final class StoreHost {
                         System.Logger.Level.WARNING,
                         name + " continues from the most recent copy in memory: " + Reply.descriptionOf(loss));
                 replica.recoverFromSurvivor();
-                // The first command after a recovery ends the sessions, and all waiters may be waiting for that.
-                execute(
-                        new Call(0, 0, 0, new Request(Op.DELETE, StoreMachine.RESERVED, Request.ANY)),
-                        new CompletableFuture<>());
             } else {
                 replica.initialize();
             }

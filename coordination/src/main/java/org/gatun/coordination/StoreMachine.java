@@ -35,9 +35,7 @@ final class StoreMachine implements StateMachine {
     /** The first character of the keys of sessions and locks, which applications cannot name. */
     static final String RESERVED = "\0";
 
-    private static final int SNAPSHOT_FORMAT = 1;
-    /** Only a recovery skips this many log indexes: it skips about one for each nanosecond of the lost state's age. */
-    private static final long RECOVERY_GAP = 1_000_000;
+    private static final int SNAPSHOT_FORMAT = 2;
 
     private final NavigableMap<String, Entry> entries = new ConcurrentSkipListMap<>();
     /** The keys of each session that has owned any. */
@@ -52,8 +50,6 @@ final class StoreMachine implements StateMachine {
     /** The footprint of the changes since all waiting queries were last evaluated. */
     private long changedBytes;
 
-    private long lastIndex;
-
     /**
      * Creates an empty store.
      *
@@ -67,15 +63,19 @@ final class StoreMachine implements StateMachine {
     public byte[] apply(final long index, final ByteBuffer command) {
         final Call call = Wire.decode(command, Call::read);
         final List<String> changedKeys = new ArrayList<>();
-        if (Math.abs(index - lastIndex) > RECOVERY_GAP) {
-            // The lost commands may have acquired or released locks.
-            list(StoreSession.PREFIX)
-                    .forEach(session -> write(index, new Request(Op.DELETE, session.key(), Request.ANY), changedKeys));
-        }
-        lastIndex = index;
         final Reply reply = replies.apply(call, () -> write(index, call.request(), changedKeys));
         wake(changedKeys);
         return Wire.encode(reply, Reply::write);
+    }
+
+    /** Ends all sessions, because the lost commands may have acquired or released locks. */
+    @Override
+    public void onRecovery(final long index) {
+        final List<String> changedKeys = new ArrayList<>();
+        for (final Entry session : list(StoreSession.PREFIX)) {
+            write(index, new Request(Op.DELETE, session.key(), Request.ANY), changedKeys);
+        }
+        wake(changedKeys);
     }
 
     private Reply write(final long index, final Request request, final List<String> changedKeys) {
@@ -229,14 +229,12 @@ final class StoreMachine implements StateMachine {
     @Override
     public Optional<SnapshotWriter> captureSnapshot() {
         final List<Entry> keys = List.copyOf(entries.values());
-        final long index = lastIndex;
         final long compacted = history.compacted();
         final List<Entry> changes = history.copy();
         final byte[] cache = Wire.encode(replies, ReplyCache::write);
         return Optional.of(out -> {
             final DataOutputStream data = new DataOutputStream(out);
             data.writeInt(SNAPSHOT_FORMAT);
-            data.writeLong(index);
             Wire.writeList(data, keys, Entry::write);
             data.writeLong(compacted);
             Wire.writeList(data, changes, Entry::write);
@@ -251,7 +249,6 @@ final class StoreMachine implements StateMachine {
         if (format != SNAPSHOT_FORMAT) {
             throw new IOException("not a snapshot of a store of this release: format=" + format);
         }
-        lastIndex = data.readLong();
         entries.clear();
         owned.clear();
         Wire.readList(data, Entry::read).forEach(this::store);

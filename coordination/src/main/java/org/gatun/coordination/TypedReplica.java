@@ -54,6 +54,11 @@ public final class TypedReplica<C, R> implements AutoCloseable {
             }
 
             @Override
+            public void onRecovery(final long index) {
+                machine.onRecovery(index);
+            }
+
+            @Override
             public void snapshot(final OutputStream out) throws IOException {
                 out.write(snapshots.encode(machine.snapshot()));
             }

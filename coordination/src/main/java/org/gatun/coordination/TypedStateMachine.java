@@ -11,6 +11,9 @@ public interface TypedStateMachine<C, R, S> {
     /** Applies a command deterministically, and returns its result, which must not be {@code null}. */
     R apply(long index, C command);
 
+    /** See {@link org.gatun.StateMachine#onRecovery}. */
+    default void onRecovery(final long index) {}
+
     /** Returns the complete state. It is encoded before the next command, and so needs no copy. */
     S snapshot();
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,7 @@ import org.gatun.GatunException;
 import org.gatun.Group;
 import org.gatun.Member;
 import org.gatun.Replica;
+import org.gatun.StateLostException;
 import org.gatun.View;
 import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +53,29 @@ class StoreFaultTest extends StoreFixture {
         held.close();
         loseMajority(hosts, first, second);
         cluster.await(() -> second.lock("l").holder().isEmpty());
+    }
+
+    /** No write follows the recovery, and the holder's process never leaves. */
+    @Test
+    void shouldEndSessionsWhenTheApplicationRecovers() throws Exception {
+        final Store[] hosts = new Store[4];
+        for (int node = 1; node <= 3; node++) {
+            hosts[node] = openExisting(node);
+        }
+        hosts[3].replica().orElseThrow().initialize(TIMEOUT);
+        final Store first = openExisting(1);
+        final Store second = openExisting(2);
+        first.lock("l").acquire();
+        hosts[3].get("ready");
+        cluster.partition(3);
+        loseMajority(hosts, first, second);
+        assertThrows(StateLostException.class, () -> second.get("a"));
+        hosts[3].replica().orElseThrow().recoverFromSurvivor(TIMEOUT);
+        assertEquals(Optional.empty(), second.lock("l").holder());
+    }
+
+    private Store openExisting(final int node) {
+        return track(Store.openExisting(cluster.connect(node), "test", options(node)));
     }
 
     /** Replaces the replicas of nodes 1 and 2, which are in memory, and lets node 3 return. */

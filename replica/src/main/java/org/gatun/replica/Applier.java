@@ -75,6 +75,9 @@ final class Applier {
         final ByteBuffer commands = ByteBuffer.wrap(batch.commands());
         final Results applied = results.begin(batch);
         call = "apply";
+        if (batch.count() == 0) {
+            onRecovery(entry.end().index());
+        }
         for (int i = 0; i < batch.count(); i++) {
             final int length = commands.getInt();
             final byte[] command = new byte[Math.max(0, length)];
@@ -98,8 +101,7 @@ final class Applier {
         if (isClosed) {
             throw new CancellationException();
         }
-        if (!skippedIndexes.isEmpty() && skippedIndexes.contains(index)) {
-            skips = Batch.mix(skips, index);
+        if (skip(index)) {
             return failure("was skipped", null);
         }
         try {
@@ -108,11 +110,34 @@ final class Applier {
         } catch (final Exception e) {
             return failure("threw " + e, e);
         } catch (final Error e) {
-            throw new ReplicaFailure(
-                    "apply threw " + e + " at log index " + index + ". If that stops every replica, fix the cause, or"
-                            + " restart all of them with ReplicaOptions.withSkippedIndexes(Set.of(" + index + "L))",
-                    e);
+            throw stop("apply", index, e);
         }
+    }
+
+    private void onRecovery(final long index) {
+        try {
+            if (!skip(index)) {
+                machine.onRecovery(index);
+            }
+        } catch (final Throwable e) {
+            throw stop("onRecovery", index, e);
+        }
+    }
+
+    /** Returns whether the operator wants an index skipped, and adds it to the checksum if so. */
+    private boolean skip(final long index) {
+        if (skippedIndexes.isEmpty() || !skippedIndexes.contains(index)) {
+            return false;
+        }
+        skips = Batch.mix(skips, index);
+        return true;
+    }
+
+    private static ReplicaFailure stop(final String method, final long index, final Throwable cause) {
+        return new ReplicaFailure(
+                method + " threw " + cause + " at log index " + index + ". If that stops every replica, fix the cause,"
+                        + " or restart all of them with ReplicaOptions.withSkippedIndexes(Set.of(" + index + "L))",
+                cause);
     }
 
     private static Result failure(final String text, final Exception cause) {

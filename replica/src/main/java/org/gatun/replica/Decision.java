@@ -30,6 +30,10 @@ record Decision(Outcome outcome, LogPosition start, Member leader) {
         boolean beginsEpoch() {
             return compareTo(NO_QUORUM) < 0;
         }
+
+        boolean beginsState() {
+            return beginsEpoch() && this != CONTINUE;
+        }
     }
 
     /** Decodes a decision. Returns {@code null} if it comes from a library version with another message format. */

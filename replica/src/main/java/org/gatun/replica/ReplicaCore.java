@@ -483,11 +483,11 @@ final class ReplicaCore {
     /** Makes the leader's log the start of a new state, if one begins. */
     private void beginState() {
         final LogPrefix origin = new LogPrefix(decision.start().index(), election.epoch.id());
-        switch (decision.outcome()) {
-            case RECOVER_FROM_SNAPSHOT -> context.log.install(recovery.snapshot(), LogTail.at(origin));
-            case INITIALIZE, RECOVER_FROM_SURVIVOR ->
-                context.log.append(new LogEntry(context.log.length(), origin, Batch.EMPTY));
-            default -> {}
+        if (decision.outcome() == Outcome.RECOVER_FROM_SNAPSHOT) {
+            context.log.install(recovery.snapshot(), LogTail.at(new LogPrefix(origin.index() - 1, origin.epochId())));
+        }
+        if (decision.outcome().beginsState()) {
+            context.log.append(new LogEntry(context.log.length(), origin, Batch.EMPTY));
         }
     }
 

@@ -5,7 +5,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.gatun.StateMachine;
 
 /** A test state machine whose state is the list of applied commands. A command's result is its position in that list,
@@ -20,13 +22,29 @@ final class RecordingStateMachine implements StateMachine {
 
     /** A command for which {@link #apply} throws an {@link Error}, or 0. */
     long fatal;
+    /** Whether {@link #onRecovery} throws. */
+    boolean recoveryFails;
     /** The number of bytes by which a snapshot is longer than the state. */
     int padding;
     /** The number of snapshots of a state that is not empty. */
     int snapshots;
 
+    /** The index of the last recovery before each command that this machine has applied, by the command's index. */
+    final Map<Long, Long> recoveries = new HashMap<>();
+
+    private final boolean savesRecovery;
+    private long lastRecovery;
     private boolean isUsed;
     private boolean snapshotFails;
+
+    RecordingStateMachine() {
+        this(false);
+    }
+
+    /** Creates a machine whose snapshots may include the index of the last recovery, as a negative number. */
+    RecordingStateMachine(final boolean savesRecovery) {
+        this.savesRecovery = savesRecovery;
+    }
 
     List<Long> log() {
         return List.copyOf(log);
@@ -56,10 +74,19 @@ final class RecordingStateMachine implements StateMachine {
             throw new StackOverflowError("test");
         }
         log.add(command.getLong());
+        recoveries.put(index, lastRecovery);
         return ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(log.size() - 1)
                 .putLong(index)
                 .array();
+    }
+
+    @Override
+    public void onRecovery(final long index) {
+        if (recoveryFails) {
+            throw new IllegalStateException("test");
+        }
+        lastRecovery = index;
     }
 
     @Override
@@ -70,6 +97,9 @@ final class RecordingStateMachine implements StateMachine {
         snapshots += log.isEmpty() ? 0 : 1;
         for (final long command : log) {
             out.write(bytes(command));
+        }
+        if (savesRecovery) {
+            out.write(bytes(-lastRecovery));
         }
         out.write(new byte[padding]);
     }
@@ -82,6 +112,7 @@ final class RecordingStateMachine implements StateMachine {
         while (snapshot.hasRemaining()) {
             log.add(snapshot.getLong());
         }
-        log.removeIf(command -> command == 0);
+        lastRecovery = -log.stream().reduce(0L, Math::min);
+        log.removeIf(command -> command <= 0);
     }
 }

@@ -361,6 +361,25 @@ class ReplicaCoreTest {
     }
 
     @Test
+    void shouldStopAndNameTheIndexIfOnRecoveryThrows() {
+        final SimulatedGroup group = threeNodes();
+        callOn(group, 1);
+        for (int node = 2; node <= 3; node++) {
+            group.kill(node);
+            group.start(node);
+        }
+        group.partition(Map.of(1, 0, 2, 0, 3, 0));
+        settle(group);
+        final SimulatedGroup.Process failing = group.process(1);
+        failing.machine.recoveryFails = true;
+        group.process(3).recover(null);
+        settle(group);
+        final long origin = group.process(3).core.context.state().origin();
+        final String message = failing.failure.getMessage();
+        assertTrue(message.matches("onRecovery threw .* at log index " + origin + "\\..*"), message);
+    }
+
+    @Test
     void shouldNotReportLossOnLaggingReplicaAfterRecovery() throws IOException {
         int staleReplicas = 0;
         for (int stepsBeforeLag = 0; stepsBeforeLag < 40; stepsBeforeLag++) {

@@ -78,6 +78,12 @@ class ReplicaMutationTest {
                         "own.promised() >= election.epoch.number()",
                         "false",
                         "ReplicaStallTest#shouldNotJoinAnEpochAfterPromisingALaterOne"),
+                mutant(
+                        "Applier",
+                        "batch.count() == 0",
+                        "false",
+                        "ReplicaRecoveryTest#shouldLoseCommandsOnlyWithTheIdentityOfTheState",
+                        3),
                 mutant("ReplicatedLog", "store.truncateAfter(committed.index());", "", durable, 3),
                 mutant(
                         "DurableLogStore",

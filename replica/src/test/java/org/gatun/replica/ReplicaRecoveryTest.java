@@ -303,6 +303,7 @@ class ReplicaRecoveryTest {
                 assertTrue(indexes.add(index), "an index was used twice");
                 // The state machine may still be applying the commands of a state that its replica has left.
                 final long stateId = stateIds.floor(index);
+                assertEquals(stateId, process.machine.recoveries.getOrDefault(index, stateId), "onRecovery was missed");
                 final List<Long> log = process.machine.log();
                 if (position < log.size() && log.get(position) == call.command && (stateId == origin || isDurable)) {
                     record(stateId, log.subList(0, position + 1));

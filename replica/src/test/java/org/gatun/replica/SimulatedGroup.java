@@ -42,7 +42,7 @@ final class SimulatedGroup {
     /** A simulated process that runs a replica, and initializes the state if there is none. */
     final class Process implements ReplicaHost {
         final Member member;
-        final RecordingStateMachine machine = new RecordingStateMachine();
+        final RecordingStateMachine machine = new RecordingStateMachine(true);
         final ReplicaCore core;
         /** The process's disk, or {@code null}. */
         final SimulatedDisk disk;
