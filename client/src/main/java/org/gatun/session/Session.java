@@ -1,6 +1,5 @@
 package org.gatun.session;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.ServiceLoader;
@@ -24,7 +23,7 @@ import org.gatun.spi.DiskGate;
 import org.gatun.spi.ReplicaProvider;
 
 /** The implementation of {@link Gatun}. */
-public final class Session implements Gatun, DiskGate {
+public final class Session implements Gatun {
     private final Supplier<EventPoller> pollers;
     private final EventLoop loop;
     private final SessionKeys keys;
@@ -96,18 +95,12 @@ public final class Session implements Gatun, DiskGate {
         replicaSessions.add(own);
         try {
             loop.checkOpen();
-            own.replica = provider.start(own, loop::isInListener, name, machine, complete, release);
+            final DiskGate gate = loop.engine.endpoint instanceof final DiskGate simulated ? simulated : () -> {};
+            own.replica = provider.start(own, gate, loop::isInListener, name, machine, complete, release);
             return own.replica;
         } catch (final RuntimeException | Error e) {
             release.run();
             throw e;
-        }
-    }
-
-    @Override
-    public void beforeWrite() throws IOException {
-        if (loop.engine.endpoint instanceof final DiskGate simulated) {
-            simulated.beforeWrite();
         }
     }
 

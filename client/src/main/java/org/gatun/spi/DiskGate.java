@@ -2,7 +2,7 @@ package org.gatun.spi;
 
 import java.io.IOException;
 
-/** Injects the test kit's disk faults. The connection that a {@link ReplicaProvider} receives implements it. Thread-safe. */
+/** Injects the test kit's disk faults into a replica. Thread-safe. */
 public interface DiskGate {
     /**
      * Called before each synced write to a replica's directory. Blocks while the disk hangs.

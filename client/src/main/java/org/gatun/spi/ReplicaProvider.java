@@ -12,6 +12,7 @@ public interface ReplicaProvider {
      * Creates a replica, joins its group, and waits until it has the state or knows that none is available.
      *
      * @param gatun a connection for this replica alone, with its own event thread
+     * @param gate called before each synced write
      * @param isInListener returns whether the calling thread is running one of the application's listeners
      * @param name the name of the state
      * @param options the settings, in which the policy is present
@@ -19,6 +20,7 @@ public interface ReplicaProvider {
      */
     Replica start(
             Gatun gatun,
+            DiskGate gate,
             BooleanSupplier isInListener,
             String name,
             StateMachine machine,

@@ -78,6 +78,7 @@ final class GroupReplica implements Replica {
 
     GroupReplica(
             final Gatun gatun,
+            final DiskGate gate,
             final String name,
             final StateMachine machine,
             final ReplicaOptions options,
@@ -93,9 +94,7 @@ final class GroupReplica implements Replica {
         health = new HealthKey(gatun.keys(), name, groupName());
         temporaryDirectory = options.directory().orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
         try {
-            disk = options.directory().isPresent()
-                    ? ReplicaDirectory.open(temporaryDirectory, name, (DiskGate) gatun)
-                    : null;
+            disk = options.directory().isPresent() ? ReplicaDirectory.open(temporaryDirectory, name, gate) : null;
         } catch (final IOException e) {
             throw unusableDirectory(e);
         }

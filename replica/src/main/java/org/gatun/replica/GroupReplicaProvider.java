@@ -11,6 +11,7 @@ import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.StateMachine;
 import org.gatun.ipc.api.CsError;
+import org.gatun.spi.DiskGate;
 import org.gatun.spi.ReplicaProvider;
 
 /** Provides replicas that run on a process group. */
@@ -22,6 +23,7 @@ public final class GroupReplicaProvider implements ReplicaProvider {
     @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for a replica that is closed late.
     public Replica start(
             final Gatun gatun,
+            final DiskGate gate,
             final BooleanSupplier isInListener,
             final String name,
             final StateMachine machine,
@@ -30,7 +32,7 @@ public final class GroupReplicaProvider implements ReplicaProvider {
         final Deadline deadline = new Deadline(options.startTimeout());
         // On a thread of its own, because neither a stalled disk nor the state machine heeds the deadline.
         final CompletableFuture<GroupReplica> loaded = CompletableFuture.supplyAsync(
-                () -> new GroupReplica(gatun, name, machine, options, isInListener, onClose).load(),
+                () -> new GroupReplica(gatun, gate, name, machine, options, isInListener, onClose).load(),
                 task -> Thread.ofPlatform().name("gatun-replica-start").daemon().start(task));
         try {
             return loaded.get(deadline.remainingNs(), TimeUnit.NANOSECONDS).start(deadline);
