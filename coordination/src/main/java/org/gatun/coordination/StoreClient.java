@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -42,11 +41,6 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
 final class StoreClient implements GroupListener {
     private static final Duration TICK = Duration.ofMillis(100);
-    /** How long the host may take to rejoin a restarted engine, before another process takes its place. */
-    private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(5);
-
-    /** A failed takeover is repeated after delays that double up to this, which takes about a minute in all. */
-    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
 
     private record Pending(Request request, CompletableFuture<Reply> reply) {}
 
@@ -70,20 +64,18 @@ final class StoreClient implements GroupListener {
     private final NavigableSet<Long> pendingWrites = new TreeSet<>();
     /** The calls of other processes on the current connection. */
     private final Map<CallId, CompletableFuture<Reply>> served = new HashMap<>();
-    /** The other processes of this node that are the host, or come before this one. */
-    private final Set<Member> predecessors = new HashSet<>();
+
+    private final HostSuccession succession = new HostSuccession();
 
     private volatile @Nullable Group group;
     private volatile @Nullable Thread listenerThread;
     private volatile @Nullable StoreHost host;
+    private boolean isInGroup;
     private boolean isHostReady;
     /** The connection that this node's host has last offered, or 0. */
     private long connection;
 
     private long lastNumber;
-    private Duration retryDelay = TICK;
-    /** The time from which this process may become the host, or {@code null} while it is not in the group. */
-    private @Nullable Long takeoverNs;
 
     /**
      * Creates a client that starts when it has joined the group.
@@ -196,7 +188,7 @@ final class StoreClient implements GroupListener {
     }
 
     private void dispatch(final long number, final Pending waiting) {
-        if (takeoverNs == null) {
+        if (!isInGroup) {
             // The replica may rejoin first, and would then open a session whose process is in no view.
             return;
         }
@@ -234,7 +226,7 @@ final class StoreClient implements GroupListener {
     @Override
     public void onDisconnect() {
         // First, because the waiters of the ended sessions make new calls at once.
-        post(() -> takeoverNs = null);
+        post(() -> isInGroup = false);
         sessions.endAll("this process has lost its engine");
     }
 
@@ -244,13 +236,12 @@ final class StoreClient implements GroupListener {
                     name + " is already open in " + SessionMonitor.MAX_PROCESSES + " processes", CsError.NO_RESOURCES);
         }
         connection = 0;
-        if (takeoverNs == null) {
-            takeoverNs = System.nanoTime() + (view.gap().isPresent() ? REJOIN_TIMEOUT.toNanos() : 0);
-            predecessors.addAll(view.members());
+        if (!isInGroup) {
+            isInGroup = true;
+            succession.onJoin(view);
             pending.forEach(this::dispatch);
         }
-        predecessors.retainAll(view.members());
-        predecessors.removeIf(member -> member.nodeId() != self().nodeId() || member.equals(self()));
+        succession.onView(view, self());
         takeOverIfDue();
         started.complete(true);
         sendCensus(true);
@@ -258,7 +249,7 @@ final class StoreClient implements GroupListener {
     }
 
     private void takeOverIfDue() {
-        if (host != null || !predecessors.isEmpty() || takeoverNs == null || System.nanoTime() - takeoverNs < 0) {
+        if (host != null || !isInGroup || !succession.isDue()) {
             return;
         }
         try {
@@ -268,13 +259,11 @@ final class StoreClient implements GroupListener {
                 own.close();
             }
         } catch (final GatunException e) {
-            if (!started.isDone() || closeReason.get() != null || retryDelay.compareTo(MAX_RETRY_DELAY) > 0) {
+            if (!started.isDone() || closeReason.get() != null || !succession.postpone()) {
                 throw e;
             }
             // The former host may only hang, and still have the directory.
             StoreHost.LOG.log(System.Logger.Level.WARNING, name + " will try again to start its replica: " + e);
-            takeoverNs = System.nanoTime() + retryDelay.toNanos();
-            retryDelay = retryDelay.multipliedBy(2);
         }
     }
 
@@ -335,11 +324,10 @@ final class StoreClient implements GroupListener {
 
     private void onLocalMessage(final Member from, final Message message) {
         switch (message) {
-            case Message.Census _ -> predecessors.add(from);
+            case Message.Census _ -> succession.onHost(from);
             case Message.Offer(long offered) -> {
                 if (host == null) {
                     connection = offered;
-                    retryDelay = TICK;
                     pending.forEach(this::dispatch);
                 }
             }
