@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         name = "coordination",
         description =
                 "Measures a durable store on three nodes, beside ZOOKEEPER with Curator and ETCD with jetcd: latency, "
-                        + "and the time until a lock passes to a waiter on another node. Needs root.")
+                        + "and the time until a lock passes to a waiter. Needs root.")
 public final class CoordinationBenchmark extends ThreeNodeComparison {
     /** Curator asks for 60 s, and the servers grant at most 20 ticks. */
     private static final int ZOOKEEPER_SESSION_S = 40;
@@ -58,9 +58,10 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             names = "--rows",
             split = ",",
             paramLabel = "ROW",
-            description = "What to measure: the latency of PUT, GET and LOCK, and the hand-over after UNLOCK, KILL (a "
-                    + "client process), KILL_FOLLOWER and KILL_LEADER (a holder that runs Gatun's replica), HANG "
-                    + "(SIGSTOP) and HOST (a follower's host is cut off and dies).")
+            description =
+                    "What to measure: the latency of PUT, GET and LOCK, and the hand-over after UNLOCK, KILL (a "
+                            + "client process), KILL_FOLLOWER and KILL_LEADER (a holder that runs Gatun's replica), "
+                            + "KILL_OWN (the replica of the waiter's node), HANG (SIGSTOP) and HOST (a follower's host is cut off and dies).")
     private Set<Row> rows = EnumSet.allOf(Row.class);
 
     private enum Row {
@@ -70,6 +71,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
         UNLOCK("holder unlocks"),
         KILL_FOLLOWER("holder killed: it runs a follower replica"),
         KILL_LEADER("holder killed: it runs the leader replica"),
+        KILL_OWN("holder killed: it runs the replica of the waiter's node"),
         KILL("holder killed: it runs no replica"),
         HANG("holder hangs"),
         HOST("holder's host is dead");
@@ -165,7 +167,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
                 unlock();
             }
             if (cluster != null) {
-                selected(Row.KILL_FOLLOWER, Row.KILL_LEADER).forEach(this::killReplica);
+                selected(Row.KILL_FOLLOWER, Row.KILL_LEADER, Row.KILL_OWN).forEach(this::killReplica);
             }
             failTogether(selected(Row.KILL, Row.HANG, Row.HOST));
         }
@@ -239,19 +241,27 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             add(row.text, contender, round, Map.of(Metric.HANDOVER_MS, samplesMs[UNLOCKS + UNLOCKS / 2]));
         }
 
-        /** Kills a holder that runs its node's replica, and restarts it. The waiter is on a follower. */
+        /** Kills a holder that runs its node's replica, and replaces it. The waiter is on a follower. */
         private void killReplica(final Row row) {
             final int leader = leader();
             final int victim = row == Row.KILL_LEADER ? leader : next(leader);
-            final LoadProcess waiter = members.get(next(next(leader)));
+            final LoadProcess waiter = row == Row.KILL_OWN ? startClient(victim) : members.get(next(next(leader)));
+            if (row == Row.KILL_OWN) {
+                extraClients.add(waiter);
+                waiter.awaitReady();
+            }
             acquire(row, members.get(victim));
             enqueue(row, waiter);
             sleep(QUEUE_S);
             final long sinceNs = System.nanoTime();
             members.get(victim).close();
             add(row.text, contender, round, Map.of(Metric.HANDOVER_MS, handoverMs(row, waiter, sinceNs)));
-            members.put(victim, startClient(victim));
-            members.get(victim).awaitReady();
+            if (extraClients.remove(waiter)) {
+                members.put(victim, waiter);
+            } else {
+                members.put(victim, startClient(victim));
+                members.get(victim).awaitReady();
+            }
             warmUp(warmup / 5);
         }
 
