@@ -6,7 +6,7 @@
   <artifactId>gatun-bom</artifactId>
   <packaging>pom</packaging>
   <name>gatun-bom</name>
-  <description>The versions of Gatun's artifacts and of RocksDB, for import into dependencyManagement</description>
+  <description>The versions of Gatun's artifacts and of RocksDB and Jackson, for import into dependencyManagement</description>
   <!-- bin/release publishes exactly these org.gatun modules. Each needs a name and a description of its own. -->
   <dependencyManagement>
     <dependencies>
@@ -20,6 +20,7 @@
       <dependency><groupId>org.gatun</groupId><artifactId>gatun-sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.gatun</groupId><artifactId>gatun-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
+      <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 </project>

@@ -29,6 +29,8 @@ public interface Codec<T> {
     /**
      * Returns a codec for JSON. Records, and sealed interfaces of records, need no annotations. The latter are identified
      * by their simple names. Maps and sets are written in sorted order, so use a list where the order matters.
+     * The codec refuses to encode what it cannot decode unchanged, such as a map whose keys are records. In a named module, open the
+     * records' package to {@code tools.jackson.databind}.
      *
      * <p>An unknown property fails the decoding, so that no release silently drops what another has written. A missing one
      * is {@code null}, empty or 0, and a {@code null} or an empty {@code Optional} is not written. A rolling upgrade can
@@ -41,7 +43,8 @@ public interface Codec<T> {
             return new JsonCodec<>(type);
         } catch (final NoClassDefFoundError e) {
             throw new IllegalStateException(
-                    "Codec.json needs tools.jackson.core:jackson-databind, which is missing", e);
+                    "Codec.json needs tools.jackson.core:jackson-databind, which is missing. On the module path, also require tools.jackson.databind",
+                    e);
         }
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.introspect.MixInResolver;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
@@ -33,12 +35,19 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+            .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .build();
 
     @Override
     public byte[] encode(final T value) throws IOException {
         try {
-            return MAPPER.writeValueAsBytes(value);
+            final byte[] bytes = MAPPER.writeValueAsBytes(value);
+            // Jackson writes much that it cannot read, and a snapshot replaces the commands that it contains.
+            if (!Arrays.equals(bytes, MAPPER.writeValueAsBytes(decode(bytes)))) {
+                throw new IOException("this " + type.getName() + " changes when it is decoded. Are records the keys of a map?");
+            }
+            return bytes;
         } catch (final JacksonException e) {
             throw new IOException(e.getMessage(), e);
         }

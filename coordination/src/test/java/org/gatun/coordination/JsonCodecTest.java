@@ -9,9 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +54,16 @@ class JsonCodecTest {
     private record After(String name, @Nullable String note, Optional<String> owner) {}
 
     private record Counted(String name, int count) {}
+
+    private record ByRecord(Map<Before, Integer> counts) {}
+
+    private record Times(ZonedDateTime zoned, OffsetDateTime offset, BigDecimal amount, Map<UUID, Duration> delays) {}
+
+    private interface Open {}
+
+    private record Extension(int size) implements Open {}
+
+    private record Extensible(Open part) {}
 
     private sealed interface Ambiguous {
         record Dot() implements Ambiguous {}
@@ -118,6 +134,20 @@ class JsonCodecTest {
     }
 
     @Test
+    void shouldKeepTimeZonesAndScales() throws IOException {
+        final ZonedDateTime time = Instant.EPOCH.atZone(ZoneId.of("Europe/Oslo"));
+        final Times times = new Times(
+                time, time.toOffsetDateTime(), new BigDecimal("1.10"), Map.of(new UUID(1, 2), Duration.ofNanos(1)));
+        assertEquals(times, parse(Times.class, text(Times.class, times)));
+    }
+
+    @Test
+    void shouldNotEncodeWhatItCannotDecode() {
+        assertThrows(IOException.class, () -> text(ByRecord.class, new ByRecord(Map.of(new Before("a"), 1))));
+        assertThrows(IOException.class, () -> text(Extensible.class, new Extensible(new Extension(1))));
+    }
+
+    @Test
     void shouldRejectSubtypesWithOneSimpleName() {
         final Exception failure = assertThrows(Exception.class, () -> text(Ambiguous.class, new Ambiguous.Dot()));
         assertTrue(failure.toString().contains("the same simple name"), failure::toString);
@@ -131,7 +161,7 @@ class JsonCodecTest {
             final Throwable failure =
                     assertThrows(InvocationTargetException.class, () -> json.invoke(null, String.class));
             assertEquals(
-                    "Codec.json needs tools.jackson.core:jackson-databind, which is missing",
+                    "Codec.json needs tools.jackson.core:jackson-databind, which is missing. On the module path, also require tools.jackson.databind",
                     assertInstanceOf(IllegalStateException.class, failure.getCause())
                             .getMessage());
         }

@@ -34,7 +34,8 @@ final class ReplicaDirectory {
             store = RocksDbDisk.open(Files.createDirectories(directory), gate);
         } catch (final NoClassDefFoundError e) {
             throw new IllegalStateException(
-                    "a replica with a directory needs org.rocksdb:rocksdbjni, which is missing", e);
+                    "a replica with a directory needs org.rocksdb:rocksdbjni, which is missing. On the module path, also require rocksdbjni",
+                    e);
         }
         try {
             final List<String> owners = new ArrayList<>();
