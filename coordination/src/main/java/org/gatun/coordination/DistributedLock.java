@@ -42,9 +42,11 @@ public final class DistributedLock {
     /**
      * Waits for the lock. After a timeout or an interrupt, the request leaves the queue.
      *
-     * @param timeout how long to wait for other holders. The store itself gets at least a second to respond
-     * @return the grant, which the caller must close, or an empty value after the timeout
-     * @throws org.gatun.GatunException if the store is closed or its state is lost
+     * @param timeout how long to wait for other holders. The store itself gets at least a second to commit the request, and
+     *     a second to remove it
+     * @return the grant, which the caller must close, or an empty value if others were ahead until the timeout
+     * @throws org.gatun.GatunException TIMEOUT if the store has not committed the request, for example without a majority;
+     *     or if it is closed or its state is lost
      */
     public Optional<LockGrant> tryAcquire(final Duration timeout) throws InterruptedException {
         store.client.checkMayBlock();
@@ -55,30 +57,41 @@ public final class DistributedLock {
         final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         while (true) {
             final StoreSession session = store.lockSession();
-            final String key = prefix + session.key.substring(1) + "/" + StoreSession.SEQUENCE.incrementAndGet();
-            LockGrant grant = null;
             try {
-                Reply place = call(
-                        session,
-                        new Request(Op.ENQUEUE, key, 0, session.key, Wire.EMPTY),
-                        startNs,
-                        Math.max(timeoutNs, MIN_CALL_TIMEOUT_NS));
-                final long token = place.number();
-                while (!place.entries().isEmpty()) {
-                    final String previous = place.entries().getFirst().key();
-                    place = call(session, new Request(Op.AWAIT, previous, 0, key, Wire.EMPTY), startNs, timeoutNs);
-                }
-                grant = new LockGrant(store, session, key, token);
-                return Optional.of(grant);
+                return tryAcquire(session, startNs, timeoutNs);
             } catch (final SessionEndedException e) {
                 session.end(e);
-            } catch (final TimeoutException e) {
-                return Optional.empty();
-            } finally {
-                if (grant == null && session.isOpen()) {
-                    store.client.remove(key, new CompletableFuture<>());
-                }
             }
+        }
+    }
+
+    private Optional<LockGrant> tryAcquire(final StoreSession session, final long startNs, final long timeoutNs)
+            throws InterruptedException {
+        final String key = prefix + session.key.substring(1) + "/" + StoreSession.SEQUENCE.incrementAndGet();
+        long token = 0;
+        try {
+            Reply place = call(
+                    session,
+                    new Request(Op.ENQUEUE, key, 0, session.key, Wire.EMPTY),
+                    startNs,
+                    Math.max(timeoutNs, MIN_CALL_TIMEOUT_NS));
+            token = place.number();
+            while (!place.entries().isEmpty()) {
+                final String previous = place.entries().getFirst().key();
+                place = call(session, new Request(Op.AWAIT, previous, 0, key, Wire.EMPTY), startNs, timeoutNs);
+            }
+            return Optional.of(new LockGrant(store, session, key, token));
+        } catch (final TimeoutException e) {
+            final CompletableFuture<Boolean> removed = session.remove(key);
+            if (token == 0) {
+                throw store.timedOut();
+            }
+            // Otherwise this request could still be ahead of a later one, which would then miss a free lock.
+            store.awaitQuietly(removed, MIN_CALL_TIMEOUT_NS);
+            return Optional.empty();
+        } catch (final InterruptedException | RuntimeException | Error e) {
+            final CompletableFuture<Boolean> _ = session.remove(key);
+            throw e;
         }
     }
 

@@ -3,8 +3,11 @@ package org.gatun.coordination;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import org.gatun.Member;
+import org.jspecify.annotations.Nullable;
 
 /** A key of a {@link Store} as one write has left it. Immutable. */
 public final class Entry {
@@ -51,6 +54,20 @@ public final class Entry {
     /** Returns the process whose {@linkplain Write#ownedBy session owns} the key, if any does. */
     public Optional<Member> owner() {
         return session.isEmpty() ? Optional.empty() : Optional.of(StoreSession.memberOf(session));
+    }
+
+    /** Returns whether the other object is an entry of the same key and write. */
+    @Override
+    public boolean equals(final @Nullable Object other) {
+        return other instanceof final Entry entry
+                && key.equals(entry.key)
+                && revision == entry.revision
+                && Arrays.equals(bytes, entry.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(key, revision);
     }
 
     /** Returns the key and the revision, such as {@code jobs/7@42}. */

@@ -1,8 +1,11 @@
 package org.gatun.coordination;
 
+import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import org.gatun.GatunException;
 import org.gatun.Member;
 import org.jspecify.annotations.Nullable;
 
@@ -18,15 +21,21 @@ public final class LeaderElection {
         /**
          * Does the work, and must return or throw soon after its thread is interrupted.
          *
-         * @param fencingToken see {@link LockGrant#fencingToken}
+         * @param grant the leadership, for {@link Store#whileHeld} and its fencing token. Closing it passes the leadership
+         *     on, and this process campaigns again
          */
-        void run(long fencingToken) throws Exception;
+        void run(LockGrant grant) throws Exception;
     }
 
-    private final DistributedLock lock;
+    /** How often a job that has lost its leadership is interrupted again. */
+    private static final Duration INTERRUPT_INTERVAL = Duration.ofSeconds(1);
 
-    LeaderElection(final DistributedLock lock) {
+    private final DistributedLock lock;
+    private final JobThreads jobs;
+
+    LeaderElection(final DistributedLock lock, final JobThreads jobs) {
         this.lock = lock;
+        this.jobs = jobs;
     }
 
     /** Waits until this process is the leader. Closing the grant resigns. */
@@ -41,43 +50,56 @@ public final class LeaderElection {
 
     /**
      * Runs a job whenever this process is the leader, on a new platform thread. If leadership may be lost, this method
-     * interrupts the job, waits until it has stopped, and campaigns again. It resigns and returns once the job has
-     * returned while this process was still the leader.
+     * interrupts the job every second until it has stopped, and campaigns again. It resigns and returns once the job has
+     * returned while this process was still the leader. The next leader then runs its own job, so work that must be done
+     * only once needs a key that records it.
      *
      * @throws ExecutionException if the job has thrown while this process was the leader, which has then resigned
      * @throws InterruptedException if the caller is interrupted. The job has then been interrupted too, and has stopped
-     * @throws org.gatun.GatunException if the store is closed or its state is lost
+     * @throws GatunException if the store is closed or its state is lost
      */
     public void run(final Job job) throws InterruptedException, ExecutionException {
         while (true) {
             try (LockGrant grant = campaign()) {
                 final Throwable failure = lead(job, grant);
+                jobs.checkOpen();
                 if (grant.isHeld()) {
                     if (failure != null) {
                         throw new ExecutionException(failure);
                     }
                     return;
                 }
+                if (failure != null
+                        && !(failure instanceof InterruptedException || failure instanceof GatunException)) {
+                    StoreHost.LOG.log(Level.WARNING, "a job has failed after the loss of its leadership", failure);
+                }
             }
         }
     }
 
     /** Returns what the job has thrown, or {@code null}. */
-    private static @Nullable Throwable lead(final Job job, final LockGrant grant) throws InterruptedException {
+    private @Nullable Throwable lead(final Job job, final LockGrant grant) throws InterruptedException {
         final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-        final Thread thread = Thread.ofPlatform().name("gatun-leader").start(() -> {
+        final Thread thread = jobs.start(() -> {
             try {
-                job.run(grant.fencingToken());
+                job.run(grant);
             } catch (final Throwable e) {
                 failure.set(e);
             }
         });
         grant.released.whenComplete((value, loss) -> thread.interrupt());
         boolean isInterrupted = false;
+        int repeats = 0;
         // The grant must outlive the job, even after an interrupt.
         while (thread.isAlive()) {
             try {
-                thread.join();
+                final boolean isLost = grant.released.isDone();
+                if (!thread.join(INTERRUPT_INTERVAL) && isLost) {
+                    thread.interrupt();
+                    if (repeats++ == 0) {
+                        StoreHost.LOG.log(Level.WARNING, "a job has lost its leadership, but ignores its interrupt");
+                    }
+                }
             } catch (final InterruptedException e) {
                 isInterrupted = true;
                 thread.interrupt();

@@ -10,10 +10,11 @@ import java.util.concurrent.CompletableFuture;
 public final class LockGrant implements AutoCloseable {
     /** Completes normally at the release, and exceptionally at the loss. */
     final CompletableFuture<Boolean> released;
+    /** The key in the lock's queue. */
+    final String key;
 
     private final Store store;
     private final StoreSession session;
-    private final String key;
     private final long fencingToken;
 
     LockGrant(final Store store, final StoreSession session, final String key, final long fencingToken) {
@@ -26,7 +27,8 @@ public final class LockGrant implements AutoCloseable {
 
     /**
      * Returns a positive number that is greater than that of every earlier grant of this lock. That also holds after the
-     * store has lost its state; see {@link org.gatun.StateMachine#apply}.
+     * store has lost its state; see {@link org.gatun.StateMachine#apply}. To fence the store's own keys, use {@link
+     * Store#whileHeld}.
      */
     public long fencingToken() {
         return fencingToken;
@@ -55,9 +57,7 @@ public final class LockGrant implements AutoCloseable {
     @Override
     public void close() {
         if (released.complete(true)) {
-            final CompletableFuture<Boolean> removed = session.bind(new CompletableFuture<>());
-            store.client.remove(key, removed);
-            store.awaitQuietly(removed);
+            store.awaitQuietly(session.remove(key));
         }
     }
 }

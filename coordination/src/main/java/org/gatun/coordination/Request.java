@@ -10,9 +10,10 @@ import java.io.IOException;
  * @param key a key or a prefix
  * @param argument the revision that the key must have, 0 if it must be absent, or {@link #ANY}; but see {@link Op}
  * @param session the key of the session that is to own the key, or the empty string
+ * @param guard a key without which a write fails, or the empty string
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
-record Request(Op op, String key, long argument, String session, byte[] value) {
+record Request(Op op, String key, long argument, String session, byte[] value, String guard) {
     static final long ANY = -1;
 
     /** The operations. Their ordinals are stored and sent. */
@@ -33,10 +34,22 @@ record Request(Op op, String key, long argument, String session, byte[] value) {
         boolean isWrite() {
             return this == PUT || this == DELETE || this == ADD || this == ENQUEUE;
         }
+
+        boolean waitsForAChange() {
+            return this == WATCH || this == AWAIT;
+        }
     }
 
     Request(final Op op, final String key, final long argument) {
         this(op, key, argument, "", Wire.EMPTY);
+    }
+
+    Request(final Op op, final String key, final long argument, final String session, final byte[] value) {
+        this(op, key, argument, session, value, "");
+    }
+
+    Request guardedBy(final String required) {
+        return new Request(op, key, argument, session, value, required);
     }
 
     @SuppressWarnings("EnumOrdinal") // The ordinal is the documented encoding.
@@ -47,6 +60,7 @@ record Request(Op op, String key, long argument, String session, byte[] value) {
         out.writeUTF(session);
         out.writeInt(value.length);
         out.write(value);
+        out.writeUTF(guard);
     }
 
     static Request read(final DataInputStream in) throws IOException {
@@ -55,6 +69,7 @@ record Request(Op op, String key, long argument, String session, byte[] value) {
                 in.readUTF(),
                 in.readLong(),
                 in.readUTF(),
-                Wire.readBytes(in, in.readInt()));
+                Wire.readBytes(in, in.readInt()),
+                in.readUTF());
     }
 }

@@ -3,7 +3,10 @@ package org.gatun.coordination;
 import org.gatun.GatunException;
 import org.gatun.ipc.api.CsError;
 
-/** Thrown for a write whose {@link StoreSession} has ended. The error code is CONTEXT_NOT_FOUND. */
+/**
+ * Thrown for a write whose {@link StoreSession} has ended, or whose {@linkplain Store#whileHeld lock} is no longer held.
+ * The write has changed nothing. The error code is CONTEXT_NOT_FOUND.
+ */
 public final class SessionEndedException extends GatunException {
     private static final long serialVersionUID = 1L;
 

@@ -62,14 +62,18 @@ public final class Store implements AutoCloseable {
     private final AtomicReference<@Nullable StoreSession> lockSession;
 
     private final Duration timeout;
+    /** See {@link Request#guard}. */
+    private final String guard;
 
     private Store(
             final StoreClient client,
             final AtomicReference<@Nullable StoreSession> lockSession,
-            final Duration timeout) {
+            final Duration timeout,
+            final String guard) {
         this.client = client;
         this.lockSession = lockSession;
         this.timeout = timeout;
+        this.guard = guard;
     }
 
     /** Opens a store in memory, with a majority of the configured nodes as its quorum; see {@link #open(Gatun, String, ReplicaOptions)}. */
@@ -95,7 +99,7 @@ public final class Store implements AutoCloseable {
     /**
      * Opens a store like {@link #open(Gatun, String, ReplicaOptions)}, but never creates or continues a missing state.
      * Calls then throw {@link StateLostException} until the application has chosen through {@link #replica}, for example
-     * to restore a backup.
+     * to restore a backup. All processes must then use this method, or another creates the state first.
      */
     public static Store openExisting(final Gatun gatun, final String name, final ReplicaOptions options) {
         return start(gatun, name, options, false);
@@ -106,7 +110,7 @@ public final class Store implements AutoCloseable {
         final String group = "store." + checkKey(name);
         final StoreClient client =
                 new StoreClient(gatun, group, onReady -> new StoreHost(gatun, group, options, mayRecover, onReady));
-        final Store store = new Store(client, new AtomicReference<>(), FOREVER);
+        final Store store = new Store(client, new AtomicReference<>(), FOREVER, "");
         try {
             gatun.join(group, client);
             store.await(client.started);
@@ -131,10 +135,21 @@ public final class Store implements AutoCloseable {
 
     /**
      * Returns a view of this store whose calls, and those of its maps and counters, fail after a timeout. By default there
-     * is none. Closing either closes both.
+     * is none. It does not limit the wait for a lock. Closing either closes both.
      */
     public Store withTimeout(final Duration callTimeout) {
-        return new Store(client, lockSession, Objects.requireNonNull(callTimeout));
+        return new Store(client, lockSession, Objects.requireNonNull(callTimeout), guard);
+    }
+
+    /**
+     * Returns a view of this store whose writes, and those of its maps and counters, take effect only while the store
+     * counts a grant as held. Afterwards they throw {@link SessionEndedException}, even if they began earlier. A former
+     * holder therefore cannot overwrite its successor. Closing either closes both.
+     *
+     * @param grant a lock or a leadership in this store. It replaces any that this view has
+     */
+    public Store whileHeld(final LockGrant grant) {
+        return new Store(client, lockSession, timeout, grant.key);
     }
 
     /** Returns the entry of a key, if it exists. */
@@ -232,11 +247,18 @@ public final class Store implements AutoCloseable {
 
     /** Returns the election with a name. */
     public LeaderElection election(final String name) {
-        return new LeaderElection(new DistributedLock(this, "election/" + checkKey(name)));
+        return new LeaderElection(new DistributedLock(this, "election/" + checkKey(name)), client.jobs);
     }
 
-    /** Returns the map whose entries are the keys that begin with the name and a slash. */
+    /**
+     * Returns the map whose entries are the keys that begin with the name and a slash.
+     *
+     * @throws IllegalArgumentException if the name has a slash, because the map would then be part of another
+     */
     public <V> DistributedMap<V> map(final String name, final Codec<V> codec) {
+        if (name.contains("/")) {
+            throw new IllegalArgumentException("the name of a map must have no slash: " + name);
+        }
         return new DistributedMap<>(this, checkKey(name) + "/", Objects.requireNonNull(codec));
     }
 
@@ -253,19 +275,23 @@ public final class Store implements AutoCloseable {
         return client.replica();
     }
 
-    /** Ends the sessions and locks of this process, and stops its replica. Idempotent. */
+    /**
+     * Interrupts the {@linkplain LeaderElection#run jobs} of this process, and waits up to ten seconds for them. Then ends
+     * its sessions and locks, and stops its replica. Idempotent.
+     */
     @Override
     public void close() {
+        client.jobs.close();
         client.close();
     }
 
     Reply call(final Request request) {
         client.checkMayBlock();
-        return await(client.call(request));
+        return await(client.call(request.guardedBy(guard)));
     }
 
     private <T> CompletableFuture<T> callAsync(final Request request, final Function<Reply, T> decoder) {
-        final CompletableFuture<Reply> call = client.call(request);
+        final CompletableFuture<Reply> call = client.call(request.guardedBy(guard));
         if (!timeout.equals(FOREVER)) {
             call.orTimeout(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         }
@@ -306,8 +332,12 @@ public final class Store implements AutoCloseable {
 
     /** Waits briefly for a deletion that continues in any case. Returns at once on a thread that must not block. */
     void awaitQuietly(final CompletableFuture<Boolean> removed) {
+        awaitQuietly(removed, Math.min(TimeUnit.NANOSECONDS.convert(timeout), MAX_CLOSE_TIMEOUT.toNanos()));
+    }
+
+    void awaitQuietly(final CompletableFuture<Boolean> removed, final long timeoutNs) {
         try {
-            await(removed, Math.min(TimeUnit.NANOSECONDS.convert(timeout), MAX_CLOSE_TIMEOUT.toNanos()));
+            await(removed, timeoutNs);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (final TimeoutException | GatunException | IllegalStateException e) {
@@ -315,7 +345,7 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    private GatunException timedOut() {
+    GatunException timedOut() {
         return new GatunException(client.name + ": " + client.describeDelay(), CsError.TIMEOUT);
     }
 

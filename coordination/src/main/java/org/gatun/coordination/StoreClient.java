@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
 final class StoreClient implements GroupListener {
     private static final Duration TICK = Duration.ofMillis(100);
+    /** The ticks after which a call that has no reply is logged. That is longer than a ring takes to exclude a node. */
+    private static final int WARNING_TICKS = 100;
 
     private record Pending(Request request, CompletableFuture<Reply> reply) {}
 
@@ -48,6 +50,7 @@ final class StoreClient implements GroupListener {
 
     final String name;
     final SessionMonitor sessions;
+    final JobThreads jobs;
     /** Completes when this process has first started the replica, or has left that to another. */
     final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
@@ -76,6 +79,10 @@ final class StoreClient implements GroupListener {
     private long connection;
 
     private long lastNumber;
+    /** The oldest call that only waits for the replicas, or 0, and the ticks for which it has been that. */
+    private long oldestNumber;
+
+    private long oldestTicks;
 
     /**
      * Creates a client that starts when it has joined the group.
@@ -86,6 +93,7 @@ final class StoreClient implements GroupListener {
         this.name = name;
         this.hostFactory = hostFactory;
         sessions = new SessionMonitor(this, gatun.keys());
+        jobs = new JobThreads(name);
         track(started);
     }
 
@@ -298,6 +306,20 @@ final class StoreClient implements GroupListener {
         } else {
             takeOverIfDue();
             sendCensus(false);
+            warnIfBlocked();
+        }
+    }
+
+    private void warnIfBlocked() {
+        final long oldest = pending.entrySet().stream()
+                .filter(call -> !call.getValue().request.op().waitsForAChange())
+                .mapToLong(Map.Entry::getKey)
+                .findFirst()
+                .orElse(0);
+        oldestTicks = oldest == oldestNumber ? oldestTicks + 1 : 0;
+        oldestNumber = oldest;
+        if (oldest != 0 && oldestTicks == WARNING_TICKS) {
+            StoreHost.LOG.log(System.Logger.Level.WARNING, name + " is blocked: " + describeDelay());
         }
     }
 

@@ -83,6 +83,9 @@ final class StoreMachine implements StateMachine {
         if (!request.session().isEmpty() && !entries.containsKey(request.session())) {
             return Reply.failure(Status.SESSION_ENDED, "the session has ended");
         }
+        if (!request.guard().isEmpty() && !entries.containsKey(request.guard())) {
+            return Reply.failure(Status.SESSION_ENDED, "the lock of this write is no longer held");
+        }
         if (request.op() == Op.ADD) {
             return add(index, request, changedKeys);
         }

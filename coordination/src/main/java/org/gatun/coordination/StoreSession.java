@@ -29,6 +29,7 @@ public final class StoreSession implements AutoCloseable {
 
     private final Store store;
     private final CompletableFuture<GatunException> cause = new CompletableFuture<>();
+    private final GatunException closed = new SessionEndedException("the session is closed");
     private final Set<CompletableFuture<?>> bound = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Boolean> removed = new CompletableFuture<>();
 
@@ -63,6 +64,15 @@ public final class StoreSession implements AutoCloseable {
         return future;
     }
 
+    /** Has the store delete a key of this session. The future fails if the session ends, which deletes the key too. */
+    CompletableFuture<Boolean> remove(final String ownedKey) {
+        final CompletableFuture<Boolean> result = bind(new CompletableFuture<>());
+        if (!result.isDone()) {
+            store.client.remove(ownedKey, result);
+        }
+        return result;
+    }
+
     /** Ends the session without blocking, and has the store delete its keys. Idempotent. */
     void end(final GatunException reason) {
         if (cause.complete(reason)) {
@@ -79,16 +89,22 @@ public final class StoreSession implements AutoCloseable {
         return !cause.isDone() && !store.client.hasLeft();
     }
 
-    /** Returns a new future that completes, on a virtual thread, when the session has ended for any reason. */
+    /**
+     * Returns a new future that completes, on a virtual thread, when the session has ended. It is cancelled if {@link
+     * #close} has ended it.
+     */
     public CompletableFuture<Void> whenEnded() {
-        return cause.thenRunAsync(() -> {}, Store.CALLBACKS);
+        final CompletableFuture<Void> ended = new CompletableFuture<>();
+        cause.thenApplyAsync(
+                reason -> reason.equals(closed) ? ended.cancel(false) : ended.complete(null), Store.CALLBACKS);
+        return ended;
     }
 
     /** Ends the session, and waits for the deletion of its keys like {@link LockGrant#close}. Idempotent. */
     @Override
     public void close() {
         if (isOpen()) {
-            end(new SessionEndedException("the session is closed"));
+            end(closed);
             store.awaitQuietly(removed);
         }
     }

@@ -2,6 +2,7 @@ package org.gatun.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,9 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.gatun.GatunException;
 import org.gatun.coordination.Request.Op;
+import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -105,7 +111,7 @@ class DistributedLockTest extends StoreFixture {
         final Store[] stores = openAll();
         final BlockingQueue<String> events = new LinkedBlockingQueue<>();
         final CompletableFuture<Boolean> first = inBackground(() -> {
-            stores[1].election("e").run(token -> {
+            stores[1].election("e").run(_ -> {
                 events.add("started");
                 try {
                     Thread.sleep(Long.MAX_VALUE);
@@ -126,18 +132,108 @@ class DistributedLockTest extends StoreFixture {
         }
         assertEquals("started", events.take());
         stores[1].close();
-        assertThrows(ExecutionException.class, () -> await(first));
-        assertEquals("stopped", events.take());
+        assertEquals("stopped", events.poll());
+        assertError(CsError.BAD_HANDLE, first);
+    }
+
+    private static void assertError(final CsError expected, final CompletableFuture<?> call) {
+        final Throwable failure =
+                assertThrows(ExecutionException.class, () -> await(call)).getCause();
+        assertEquals(expected, assertInstanceOf(GatunException.class, failure).error());
+    }
+
+    @Test
+    void shouldStayTheLeaderUntilTheJobOfAClosingStoreHasStopped() throws Exception {
+        final Store[] stores = openAll();
+        final CountDownLatch started = new CountDownLatch(1);
+        final CompletableFuture<Boolean> first = inBackground(() -> {
+            stores[1].election("e").run(grant -> {
+                started.countDown();
+                assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+                stores[1].whileHeld(grant).put("last", bytes("x"));
+            });
+            return true;
+        });
+        started.await();
+        final CompletableFuture<LockGrant> successor = inBackground(stores[2].election("e")::campaign);
+        stores[1].close();
+        assertTrue(await(successor).isHeld());
+        assertTrue(stores[2].get("last").isPresent());
+        assertError(CsError.BAD_HANDLE, first);
+    }
+
+    @Test
+    void shouldInterruptADeposedJobAgain() throws Exception {
+        final Store[] stores = openAll();
+        final Semaphore steps = new Semaphore(0);
+        inBackground(() -> {
+            stores[1].election("e").run(_ -> {
+                steps.release();
+                assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+                assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+                steps.release();
+            });
+            return true;
+        });
+        steps.acquire();
+        cluster.partition(1);
+        assertTrue(steps.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+    }
+
+    @Test
+    void shouldRefuseTheLateWritesOfAFormerHolder() throws Exception {
+        final Store[] stores = openAll();
+        final Store former = stores[1].whileHeld(stores[1].lock("l").acquire());
+        former.put("cursor", bytes("first"));
+        cluster.partition(1);
+        final CompletableFuture<Long> late = former.writeAsync(Write.put("cursor", bytes("late")));
+        final LockGrant next = stores[2].lock("l").acquire();
+        final Store current = stores[2].whileHeld(next).withTimeout(TIMEOUT);
+        current.put("cursor", bytes("second"));
+        cluster.heal();
+        assertError(CsError.CONTEXT_NOT_FOUND, late);
+        assertThrows(SessionEndedException.class, former.counter("c")::incrementAndGet);
+        assertThrows(
+                SessionEndedException.class, () -> former.map("m", Codec.utf8()).put("k", "v"));
+        assertEquals("second", text(former.get("cursor").orElseThrow()));
+        next.close();
+        assertThrows(SessionEndedException.class, () -> current.delete("cursor"));
+    }
+
+    @Test
+    void shouldNotReportALockAsTakenWithoutAMajority() {
+        final DistributedLock lock = open(1).lock("l");
+        assertError(CsError.TIMEOUT, inBackground(() -> lock.tryAcquire(Duration.ZERO)));
+    }
+
+    @Test
+    void shouldGrantAFreeLockAfterAFailedAttempt() throws Exception {
+        final Store[] stores = openAll();
+        for (int i = 0; i < 30; i++) {
+            try (LockGrant _ =
+                    stores[1 + i % 3].lock("l").tryAcquire(Duration.ZERO).orElseThrow()) {
+                assertTrue(stores[1 + (i + 2) % 3]
+                        .lock("l")
+                        .tryAcquire(Duration.ZERO)
+                        .isEmpty());
+                assertEquals(
+                        1,
+                        stores[1]
+                                .call(new Request(Op.LIST, "\0lock/l\0", 0))
+                                .entries()
+                                .size());
+            }
+        }
     }
 
     @Test
     void shouldResignWhenTheJobReturnsOrThrows() throws Exception {
         final LeaderElection election = openAll()[1].election("e");
-        election.run(token -> {});
+        election.run(_ -> {});
         final Exception failure = new Exception("failed");
         final Throwable thrown = assertThrows(
                 ExecutionException.class,
-                () -> election.run(token -> {
+                () -> election.run(_ -> {
                     throw failure;
                 }));
         assertSame(failure, thrown.getCause());

@@ -66,7 +66,7 @@ final class FrozenMessagesTest {
         messages.put("cancel", new Message.Cancel(CLIENT, 22));
         messages.put("census", new Message.Census(List.of(1, 2, 3), List.of(SESSION)));
         for (final Op op : Op.values()) {
-            final Request request = new Request(op, "k\u00e9y", 23, SESSION, "value".getBytes(US_ASCII));
+            final Request request = new Request(op, "k\u00e9y", 23, SESSION, "value".getBytes(US_ASCII), "guard");
             messages.put("forward-" + op, new Message.Forward(21, new Call(CLIENT, 24, 22, request)));
         }
         final List<Entry> entries = List.of(

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
@@ -113,19 +114,27 @@ class StoreTest extends StoreFixture {
         stores[1].write(Write.put("a", bytes("")).ownedBy(closed));
         stores[1].write(Write.put("kept", bytes("")).ownedBy(closed));
         stores[1].put("kept", bytes(""));
-        stores[3].write(Write.put("b", bytes("")).ownedBy(stores[3].openSession()));
+        final StoreSession exited = stores[3].openSession();
+        stores[3].write(Write.put("b", bytes("")).ownedBy(exited));
+        assertEquals(stores[1].list(""), stores[2].list(""));
         assertEquals(3, stores[2].get("b").orElseThrow().owner().orElseThrow().nodeId());
         final StoreWatch watch = stores[2].watch("", stores[2].list("").revision());
 
         closed.close();
-        await(closed.whenEnded());
+        assertThrows(CancellationException.class, () -> await(closed.whenEnded()));
         assertEquals(List.of("b", "kept"), keys(stores[2].list("").entries()));
         assertEquals(List.of("a"), keys(watch.take()));
         assertThrows(
                 SessionEndedException.class,
                 () -> stores[1].write(Write.put("a", bytes("")).ownedBy(closed)));
         stores[3].close();
+        await(exited.whenEnded());
         assertEquals(List.of("b"), keys(watch.take()));
+    }
+
+    @Test
+    void shouldRejectAMapInsideAnother() {
+        assertThrows(IllegalArgumentException.class, () -> open(1).map("jobs/done", Codec.utf8()));
     }
 
     @Test

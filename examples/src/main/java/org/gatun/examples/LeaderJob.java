@@ -14,9 +14,9 @@ public final class LeaderJob {
     public static void main(final String[] arguments) throws InterruptedException, ExecutionException {
         try (Gatun gatun = Gatun.connect();
                 Store store = Store.open(gatun, "jobs")) {
-            store.election("report").run(fencingToken -> {
+            store.election("report").run(grant -> {
                 while (true) { // interrupted if leadership may be lost
-                    System.out.println("leading with token " + fencingToken);
+                    System.out.println("leading with token " + grant.fencingToken());
                     Thread.sleep(1000);
                 }
             });

@@ -238,7 +238,7 @@ final class StoreWorkload {
 
     private void hold(final String lock, final Duration patience) throws InterruptedException {
         final long requestedNs = System.nanoTime();
-        final Optional<LockGrant> acquired = store.lock(lock).tryAcquire(patience);
+        final Optional<LockGrant> acquired = tryAcquire(lock, patience);
         if (acquired.isEmpty()) {
             return;
         }
@@ -257,6 +257,17 @@ final class StoreWorkload {
             }
             grant.whenLost().join();
             record(id, "LOST");
+        }
+    }
+
+    private Optional<LockGrant> tryAcquire(final String lock, final Duration patience) throws InterruptedException {
+        try {
+            return store.lock(lock).tryAcquire(patience);
+        } catch (final GatunException e) {
+            if (e.error() != CsError.TIMEOUT) {
+                throw e;
+            }
+            return Optional.empty();
         }
     }
 

@@ -1,0 +1,59 @@
+package org.gatun.coordination;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.gatun.GatunException;
+import org.gatun.ipc.api.CsError;
+
+/** The threads of a process's leaders, which must stop before its store closes. Thread-safe. */
+final class JobThreads {
+    /** A shutdown hook must not wait for ever, because the job may be the caller of {@link System#exit}. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private final String name;
+    private final Set<Thread> threads = new HashSet<>();
+    private boolean isClosed;
+
+    JobThreads(final String name) {
+        this.name = name;
+    }
+
+    synchronized Thread start(final Runnable job) {
+        checkOpen();
+        threads.removeIf(thread -> !thread.isAlive());
+        final Thread thread = Thread.ofPlatform().name("gatun-leader").start(job);
+        threads.add(thread);
+        return thread;
+    }
+
+    synchronized void checkOpen() {
+        if (isClosed) {
+            throw new GatunException(name + " is closed", CsError.BAD_HANDLE);
+        }
+    }
+
+    /** Interrupts the jobs other than the caller's, and waits for them until the timeout or an interrupt. */
+    void close() {
+        final List<Thread> others;
+        synchronized (this) {
+            isClosed = true;
+            threads.remove(Thread.currentThread());
+            others = List.copyOf(threads);
+        }
+        others.forEach(Thread::interrupt);
+        final long deadlineNs = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        try {
+            for (final Thread thread : others) {
+                if (!thread.join(Duration.ofNanos(deadlineNs - System.nanoTime()))) {
+                    StoreHost.LOG.log(
+                            System.Logger.Level.WARNING,
+                            name + " closes although a job still runs, so its successor will run beside it");
+                }
+            }
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
