@@ -45,7 +45,8 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
             final byte[] bytes = MAPPER.writeValueAsBytes(value);
             // Jackson writes much that it cannot read, and a snapshot replaces the commands that it contains.
             if (!Arrays.equals(bytes, MAPPER.writeValueAsBytes(decode(bytes)))) {
-                throw new IOException("this " + type.getName() + " changes when it is decoded. Are records the keys of a map?");
+                throw new IOException(
+                        "this " + type.getName() + " changes when it is decoded. Are records the keys of a map?");
             }
             return bytes;
         } catch (final JacksonException e) {

@@ -16,27 +16,49 @@ import org.gatun.coordination.Reply.Status;
 final class ReplyCache {
     /** The number of clients that are tracked. Each that has exited leaves its last replies. */
     private static final int MAX_CLIENTS = 10_000;
+    /** Beyond this many replies, the least recently active clients keep only their last. */
+    private static final int MAX_REPLIES = 100_000;
 
     /** The replies by client and number, the least recently active client first. A client's last reply is kept. */
     private final SequencedMap<Long, TreeMap<Long, Reply>> clients = new LinkedHashMap<>();
 
+    private int size;
+
     Reply apply(final Call call, final Supplier<Reply> write) {
         final TreeMap<Long, Reply> replies = clients.computeIfAbsent(call.client(), id -> new TreeMap<>());
         if (!replies.isEmpty() && call.number() <= replies.lastKey()) {
-            // That happens around a recovery, which ends the sessions too. The waiter for a lock then queues again.
+            // The reply is missing around a recovery, which ends the sessions too. The waiter for a lock then queues
+            // again.
             final Status status =
                     call.request().key().startsWith(StoreMachine.RESERVED) ? Status.SESSION_ENDED : Status.FAILED;
             return replies.getOrDefault(
-                    call.number(), Reply.failure(status, "a later write of this process has overtaken this one"));
+                    call.number(),
+                    Reply.failure(
+                            status,
+                            "a later write of this process has been applied, so the outcome of this one is unknown"));
         }
-        replies.headMap(call.firstPending()).clear();
+        dropBefore(replies, call.firstPending());
         final Reply reply = write.get();
         replies.put(call.number(), reply);
+        size++;
         clients.putLast(call.client(), replies);
         if (clients.size() > MAX_CLIENTS) {
-            clients.pollFirstEntry();
+            size -= clients.pollFirstEntry().getValue().size();
+        }
+        if (size > MAX_REPLIES) {
+            // Down to half, so that this is rare.
+            for (final TreeMap<Long, Reply> oldest : clients.values()) {
+                dropBefore(oldest, size > MAX_REPLIES / 2 ? oldest.lastKey() : 0);
+            }
         }
         return reply;
+    }
+
+    private void dropBefore(final TreeMap<Long, Reply> replies, final long number) {
+        while (!replies.isEmpty() && replies.firstKey() < number) {
+            replies.pollFirstEntry();
+            size--;
+        }
     }
 
     void write(final DataOutputStream out) throws IOException {
@@ -56,6 +78,7 @@ final class ReplyCache {
             cache.clients.put(in.readLong(), replies);
             for (int j = in.readInt(); j > 0; j--) {
                 replies.put(in.readLong(), Reply.read(in));
+                cache.size++;
             }
         }
         return cache;

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.gatun.GatunException;
 import org.gatun.Keys;
 import org.gatun.Member;
@@ -19,7 +20,10 @@ import org.gatun.client.CmapValue;
  * <p>A host removes a session only if its process is missing from a view with a majority of the voters. It tests that
  * when its own census is delivered, which is after the join of any process whose session it has seen. A running process
  * is missing from such a view only if a majority of the voters have left its own, or it has lost its engine. It ends its
- * sessions in both cases, so a removal is right however late it is committed. Thread-safe.
+ * sessions in both cases, so a removal is right however late it is committed.
+ *
+ * <p>Both sides may know outdated voters. Each therefore also needs a read, which only the current ones can answer: the
+ * host before it removes a session, and the process after nodes have left its view. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
 final class SessionMonitor {
@@ -29,6 +33,8 @@ final class SessionMonitor {
     private static final String TOKEN_KEY = "runtime.config.totem.token";
     private static final Duration DEFAULT_TOKEN = Duration.ofSeconds(3);
     private static final int PROBES_PER_TOKEN = 4;
+    /** How long a read may take after nodes have left. An election and a hung replica together take less. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(5);
 
     /** The sessions of this process that have not ended. */
     final Set<StoreSession> open = ConcurrentHashMap.newKeySet();
@@ -53,10 +59,26 @@ final class SessionMonitor {
         if (members.isEmpty()) {
             prober.start();
         }
+        final Set<Integer> nodes = members.stream().map(Member::nodeId).collect(Collectors.toSet());
         members = view.members();
-        endUnlessEnough(members.stream()
+        final List<Member> remaining = members.stream()
                 .filter(member -> !view.joined().contains(member))
-                .toList());
+                .toList();
+        endUnlessEnough(remaining);
+        if (!open.isEmpty() && countVoters(nodes, remaining) < nodes.size()) {
+            endUnlessConfirmed(List.copyOf(open));
+        }
+    }
+
+    private void endUnlessConfirmed(final List<StoreSession> sessions) {
+        client.reachMajority()
+                .orTimeout(CONFIRMATION_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .whenComplete((reply, failure) -> {
+                    if (failure != null) {
+                        final GatunException reason = endedBecause("nodes have left, and no majority has responded");
+                        sessions.forEach(session -> session.end(reason));
+                    }
+                });
     }
 
     private void endUnlessEnough(final List<Member> remaining) {
@@ -77,15 +99,14 @@ final class SessionMonitor {
         final List<Member> view = members;
         return !view.contains(StoreSession.memberOf(session))
                 && view.size() <= MAX_PROCESSES
-                && 2 * countVoters(nodes, view) > nodes.size()
-                && !removing.contains(session);
+                && 2 * countVoters(nodes, view) > nodes.size();
     }
 
     /** Sends a census if one is due, the voters have changed, or a session seems to have lost its process. */
     void sendCensus(final Set<Integer> nodes, final List<Entry> sessions, final boolean isDue) {
         final List<String> suspects = sessions.stream()
                 .map(Entry::key)
-                .filter(key -> isGone(key, nodes))
+                .filter(key -> isGone(key, nodes) && !removing.contains(key))
                 .toList();
         if (isDue || !suspects.isEmpty() || !nodes.equals(announced)) {
             announced = nodes;
@@ -100,11 +121,19 @@ final class SessionMonitor {
             endUnlessEnough(members);
         }
         for (final String session : census.suspects()) {
-            if (isOwn && isGone(session, census.voters())) {
-                removing.add(session);
-                final CompletableFuture<Boolean> removed = new CompletableFuture<>();
-                removed.thenRun(() -> removing.remove(session));
-                client.remove(session, removed);
+            if (isOwn && isGone(session, census.voters()) && removing.add(session)) {
+                final CompletableFuture<Boolean> done = new CompletableFuture<>();
+                done.thenRun(() -> removing.remove(session));
+                client.reachMajority().whenComplete((reply, failure) -> {
+                    if (failure == null
+                            && isGone(
+                                    session,
+                                    client.replica().orElseThrow().status().voters())) {
+                        client.remove(session, done);
+                    } else {
+                        done.complete(false);
+                    }
+                });
             }
         }
     }
@@ -135,7 +164,11 @@ final class SessionMonitor {
     }
 
     void endAll(final String reason) {
-        end(new SessionEndedException("the session has ended, because " + reason));
+        end(endedBecause(reason));
+    }
+
+    private static GatunException endedBecause(final String reason) {
+        return new SessionEndedException("the session has ended, because " + reason);
     }
 
     private void end(final GatunException reason) {

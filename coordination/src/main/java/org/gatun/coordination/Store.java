@@ -82,7 +82,7 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Opens a store, which is created if no voter has it. Waits only for the transfer of a state that is reachable.
+     * Opens a store, which is created if no voter has it and all configured nodes are in the ring. Waits only for the transfer of a state that is reachable.
      *
      * <p>With a {@linkplain ReplicaOptions#withDirectory directory}, every write that has returned survives a restart of
      * all nodes. Without one, the store is volatile: if a majority of its replicas exit together, it continues from the

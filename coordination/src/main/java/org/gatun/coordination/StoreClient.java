@@ -19,6 +19,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
@@ -129,6 +130,23 @@ final class StoreClient implements GroupListener {
         Objects.requireNonNull(group).send(Wire.encode(message, Message::write));
     }
 
+    /** A message that is too long for the engine fails only its call. */
+    private void sendOrReport(final Message message, final Consumer<Reply> onTooLong) {
+        try {
+            send(message);
+        } catch (final GatunException e) {
+            if (e.error() != CsError.TOO_BIG) {
+                throw e;
+            }
+            onTooLong.accept(Reply.failure(e));
+        }
+    }
+
+    /** Begins a linearizable read, which succeeds only if this process reaches a majority of the current voters. */
+    CompletableFuture<Reply> reachMajority() {
+        return call(new Request(Op.GET, StoreMachine.RESERVED, 0));
+    }
+
     Optional<Replica> replica() {
         return Optional.ofNullable(host).map(running -> running.replica);
     }
@@ -205,7 +223,7 @@ final class StoreClient implements GroupListener {
         if (own != null && isHostReady) {
             own.execute(call, waiting.reply);
         } else if (own == null && connection != 0) {
-            send(new Message.Forward(connection, call));
+            sendOrReport(new Message.Forward(connection, call), waiting.reply::complete);
         }
     }
 
@@ -379,15 +397,17 @@ final class StoreClient implements GroupListener {
         served.put(callId, future);
         future.thenAccept(reply -> post(() -> {
             served.remove(callId, future);
-            send(new Message.Response(call.client(), call.number(), reply));
+            sendOrReport(
+                    new Message.Response(call.client(), call.number(), reply),
+                    failure -> send(new Message.Response(call.client(), call.number(), failure)));
         }));
         Objects.requireNonNull(host).execute(call, future);
     }
 
     /** Describes what a call is waiting for. */
     String describeDelay() {
-        return replica()
-                .map(own -> own.status().description())
+        return Optional.ofNullable(host)
+                .map(StoreHost::describeDelay)
                 .orElse("another process of this node runs the replica, and has no quorum or does not respond");
     }
 

@@ -1,7 +1,10 @@
 package org.gatun.coordination;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -9,10 +12,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
+import org.gatun.Keys;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
+import org.gatun.ReplicaStatus;
 import org.gatun.StateLostException;
 import org.gatun.ipc.api.CsError;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's replica of a store, which executes the calls of all processes of that node. A call gets no reply if the
@@ -25,15 +31,21 @@ final class StoreHost {
     /** How long to wait for another write, which tells the other replicas of a commit as well as a read does. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    private static final long RING_POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
     final StoreMachine machine = new StoreMachine(this::requestResend);
     final Replica replica;
 
     private final String name;
+    private final Keys keys;
     private final boolean isDurable;
     private final boolean mayRecover;
     private final Runnable onReady;
     /** The queries for the next linearizable read, which they all share. */
     private final Map<CompletableFuture<Reply>, Request> queries = new ConcurrentHashMap<>();
+
+    /** The writes for which the replica has had no room yet, in order. Guarded by itself. */
+    private final SequencedMap<CompletableFuture<Reply>, Call> backlog = new LinkedHashMap<>();
 
     private final AtomicInteger writesInFlight = new AtomicInteger();
     private final Thread reader =
@@ -42,6 +54,7 @@ final class StoreHost {
     /** Whether a read is due even without a query. It tells the other replicas of a commit before their next tick. */
     private volatile boolean isReadDue;
 
+    private volatile boolean isAwaitingRing;
     private volatile long lastWriteNs;
     /** Whether all calls must be sent again after the next read. */
     private volatile boolean isResendDue = true;
@@ -59,6 +72,7 @@ final class StoreHost {
             final boolean mayRecover,
             final Runnable onReady) {
         this.name = name;
+        keys = gatun.keys();
         this.mayRecover = mayRecover;
         this.onReady = onReady;
         isDurable = options.directory().isPresent();
@@ -66,25 +80,61 @@ final class StoreHost {
         reader.start();
     }
 
-    /** Executes a call, unless its future has completed. Blocks while the replica has too many pending commands. */
+    /** Executes a call without blocking. Completing its future withdraws it, unless the replica has it already. */
     void execute(final Call call, final CompletableFuture<Reply> future) {
         if (call.request().op().isWrite()) {
-            writesInFlight.incrementAndGet();
-            replica.submitAsync(Wire.encode(call, Call::write)).whenComplete((result, failure) -> {
-                if (failure == null) {
-                    future.complete(Wire.decode(ByteBuffer.wrap(result), Reply::read));
-                } else if (failure instanceof final GatunException e) {
-                    fail(future, e);
+            synchronized (backlog) {
+                backlog.putLast(future, call);
+                submitBacklog();
+                if (backlog.containsKey(future)) {
+                    future.whenComplete((result, failure) -> withdraw(future));
                 }
-                if (writesInFlight.decrementAndGet() == 0) {
-                    lastWriteNs = System.nanoTime();
-                    isReadDue = true;
-                    LockSupport.unpark(reader);
-                }
-            });
+            }
         } else {
             queries.put(future, call.request());
             future.whenComplete((result, failure) -> queries.remove(future));
+            LockSupport.unpark(reader);
+        }
+    }
+
+    private void withdraw(final CompletableFuture<Reply> future) {
+        synchronized (backlog) {
+            backlog.remove(future);
+        }
+    }
+
+    /** Submits writes until the replica is full. The completion of one of them calls this again. */
+    private void submitBacklog() {
+        synchronized (backlog) {
+            while (!backlog.isEmpty()) {
+                final CompletableFuture<byte[]> command =
+                        replica.submitAsync(Wire.encode(backlog.firstEntry().getValue(), Call::write), Duration.ZERO);
+                if (command.isCompletedExceptionally()
+                        && command.exceptionNow() instanceof final GatunException e
+                        && (e.error() == CsError.TIMEOUT || e.error() == CsError.TRY_AGAIN)) {
+                    return;
+                }
+                final CompletableFuture<Reply> future = backlog.pollFirstEntry().getKey();
+                writesInFlight.incrementAndGet();
+                command.whenComplete((result, failure) -> onWritten(future, result, failure));
+            }
+        }
+    }
+
+    private void onWritten(
+            final CompletableFuture<Reply> future, final byte[] result, final @Nullable Throwable failure) {
+        if (failure == null) {
+            future.complete(Wire.decode(ByteBuffer.wrap(result), Reply::read));
+        } else if (failure instanceof final GatunException e) {
+            fail(future, e);
+        }
+        // A caller that holds the lock is in that loop already.
+        if (!Thread.holdsLock(backlog)) {
+            submitBacklog();
+        }
+        if (writesInFlight.decrementAndGet() == 0) {
+            lastWriteNs = System.nanoTime();
+            isReadDue = true;
             LockSupport.unpark(reader);
         }
     }
@@ -164,12 +214,36 @@ final class StoreHost {
                         System.Logger.Level.WARNING,
                         name + " continues from the most recent copy in memory: " + Reply.descriptionOf(loss));
                 replica.recoverFromSurvivor();
-            } else {
+            } else if (isRingComplete()) {
                 replica.initialize();
+            } else {
+                LockSupport.parkNanos(this, RING_POLL_NS);
             }
         } catch (final StateLostException changed) {
             // A survivor has come or gone, which the next read reports.
         }
+    }
+
+    /** Returns whether every configured node is in the ring. With fewer voters than nodes, any other could hold a state. */
+    private boolean isRingComplete() {
+        final long configured = keys.list("nodelist.node.").keySet().stream()
+                .map(key -> key.substring(0, key.lastIndexOf('.')))
+                .distinct()
+                .count();
+        final long members = keys.list("runtime.members.").entrySet().stream()
+                .filter(key -> key.getKey().endsWith(".status")
+                        && key.getValue().asString().equals("joined"))
+                .count();
+        isAwaitingRing = members < configured;
+        return !isAwaitingRing;
+    }
+
+    /** Describes what a call is waiting for. */
+    String describeDelay() {
+        final ReplicaStatus status = replica.status();
+        return isAwaitingRing && status.phase() == ReplicaStatus.Phase.STATE_LOST
+                ? "no reachable replica has a state, and a new one needs all configured nodes in the ring"
+                : status.description();
     }
 
     void close() {

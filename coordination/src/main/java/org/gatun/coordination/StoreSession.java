@@ -14,7 +14,8 @@ import org.gatun.coordination.Request.Op;
  * state. There is no timeout, so a process that hangs keeps its session.
  *
  * <p>A session also ends as soon as any of that may have happened: the process has lost its engine, its engine has hung
- * for the token timeout, or a majority of the voters have left its view. It never resumes. Thread-safe.
+ * for the token timeout, a majority of the voters have left its view, or other nodes have and the store does not respond
+ * within five seconds. It never resumes. Thread-safe.
  */
 // The dependent actions do not throw, and futures are compared by identity.
 @SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
