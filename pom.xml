@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.gatun</groupId>
   <artifactId>gatun</artifactId>
-  <version>1.0.0-rc1</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
   <name>Gatun</name>
   <description>The Corosync Cluster Engine in Java: membership, quorum and totally ordered messaging</description>
