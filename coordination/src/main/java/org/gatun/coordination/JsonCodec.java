@@ -13,10 +13,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.introspect.MixInResolver;
@@ -29,6 +32,7 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
             .mixInOverrides(new SealedTypes())
             .addModule(new SimpleModule()
                     .addSerializer(Set.class, new SortedElements())
+                    .addDeserializer(Object.class, new Untyped())
                     .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .changeDefaultPropertyInclusion(_ -> JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
             .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
@@ -46,7 +50,8 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
             // Jackson writes much that it cannot read, and a snapshot replaces the commands that it contains.
             if (!Arrays.equals(bytes, MAPPER.writeValueAsBytes(decode(bytes)))) {
                 throw new IOException(
-                        "this " + type.getName() + " changes when it is decoded. Are records the keys of a map?");
+                        "this " + type.getName()
+                                + " changes when it is decoded. A map needs keys such as strings or numbers, in their natural order");
             }
             return bytes;
         } catch (final JacksonException e) {
@@ -94,6 +99,14 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
         @Override
         public MixInResolver snapshot() {
             return this;
+        }
+    }
+
+    /** Refuses a value without a declared type, which would come back as a map or as another kind of number. */
+    private static final class Untyped extends ValueDeserializer<Object> {
+        @Override
+        public Object deserialize(final JsonParser in, final DeserializationContext context) {
+            return context.reportInputMismatch(Object.class, "Object and type variables cannot be decoded");
         }
     }
 

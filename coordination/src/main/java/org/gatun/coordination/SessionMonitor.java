@@ -33,14 +33,15 @@ final class SessionMonitor {
     private static final String TOKEN_KEY = "runtime.config.totem.token";
     private static final Duration DEFAULT_TOKEN = Duration.ofSeconds(3);
     private static final int PROBES_PER_TOKEN = 4;
-    /** How long a read may take after nodes have left. An election and a hung replica together take less. */
-    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(5);
+    /** How long a read may take after nodes have left, besides the stall bound. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(4);
 
     /** The sessions of this process that have not ended. */
     final Set<StoreSession> open = ConcurrentHashMap.newKeySet();
 
     private final StoreClient client;
     private final Keys keys;
+    private final Duration confirmationTimeout;
     private final Set<String> removing = ConcurrentHashMap.newKeySet();
     private final Thread prober =
             Thread.ofPlatform().name("gatun-store-prober").daemon().unstarted(this::probeEngine);
@@ -50,9 +51,10 @@ final class SessionMonitor {
     /** The voters in this host's last census. Confined to the client's worker. */
     private Set<Integer> announced = Set.of();
 
-    SessionMonitor(final StoreClient client, final Keys keys) {
+    SessionMonitor(final StoreClient client, final Keys keys, final Duration stallBound) {
         this.client = client;
         this.keys = keys;
+        confirmationTimeout = CONFIRMATION_TIMEOUT.plus(stallBound);
     }
 
     void onView(final View view) {
@@ -72,7 +74,7 @@ final class SessionMonitor {
 
     private void endUnlessConfirmed(final List<StoreSession> sessions) {
         client.reachMajority()
-                .orTimeout(CONFIRMATION_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .orTimeout(confirmationTimeout.toNanos(), TimeUnit.NANOSECONDS)
                 .whenComplete((reply, failure) -> {
                     if (failure != null) {
                         final GatunException reason = endedBecause("nodes have left, and no majority has responded");

@@ -108,8 +108,11 @@ public final class Store implements AutoCloseable {
     private static Store start(
             final Gatun gatun, final String name, final ReplicaOptions options, final boolean mayRecover) {
         final String group = "store." + checkKey(name);
-        final StoreClient client =
-                new StoreClient(gatun, group, onReady -> new StoreHost(gatun, group, options, mayRecover, onReady));
+        final StoreClient client = new StoreClient(
+                gatun,
+                group,
+                options.stallBound(),
+                onReady -> new StoreHost(gatun, group, options, mayRecover, onReady));
         final Store store = new Store(client, new AtomicReference<>(), FOREVER, "");
         try {
             gatun.join(group, client);

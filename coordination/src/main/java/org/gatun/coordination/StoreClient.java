@@ -90,10 +90,14 @@ final class StoreClient implements GroupListener {
      *
      * @param hostFactory starts a host, given its callback
      */
-    StoreClient(final Gatun gatun, final String name, final Function<Runnable, StoreHost> hostFactory) {
+    StoreClient(
+            final Gatun gatun,
+            final String name,
+            final Duration stallBound,
+            final Function<Runnable, StoreHost> hostFactory) {
         this.name = name;
         this.hostFactory = hostFactory;
-        sessions = new SessionMonitor(this, gatun.keys());
+        sessions = new SessionMonitor(this, gatun.keys(), stallBound);
         jobs = new JobThreads(name);
         track(started);
     }
@@ -302,7 +306,7 @@ final class StoreClient implements GroupListener {
 
     private void offer() {
         if (isHostReady) {
-            List.copyOf(served.values()).forEach(reply -> reply.cancel(false));
+            Objects.requireNonNull(host).cancel(List.copyOf(served.values()));
             served.clear();
             connection = random.nextLong(1, Long.MAX_VALUE);
             send(new Message.Offer(connection));
@@ -321,11 +325,14 @@ final class StoreClient implements GroupListener {
         if (own != null && own.isStopped()) {
             own.replica.awaitClosed();
             close();
-        } else {
-            takeOverIfDue();
-            sendCensus(false);
-            warnIfBlocked();
+            return;
         }
+        if (own != null) {
+            own.submitBacklog();
+        }
+        takeOverIfDue();
+        sendCensus(false);
+        warnIfBlocked();
     }
 
     private void warnIfBlocked() {

@@ -3,6 +3,7 @@ package org.gatun.coordination;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
@@ -103,8 +104,15 @@ final class StoreHost {
         }
     }
 
-    /** Submits writes until the replica is full. The completion of one of them calls this again. */
-    private void submitBacklog() {
+    /** Cancels calls in one step, or a later write could be submitted without an earlier one. */
+    void cancel(final List<CompletableFuture<Reply>> futures) {
+        synchronized (backlog) {
+            futures.forEach(future -> future.cancel(false));
+        }
+    }
+
+    /** Submits writes until the replica is full. Each completion and each tick call this again. */
+    void submitBacklog() {
         synchronized (backlog) {
             while (!backlog.isEmpty()) {
                 final CompletableFuture<byte[]> command =
@@ -227,7 +235,7 @@ final class StoreHost {
     /** Returns whether every configured node is in the ring. With fewer voters than nodes, any other could hold a state. */
     private boolean isRingComplete() {
         final long configured = keys.list("nodelist.node.").keySet().stream()
-                .map(key -> key.substring(0, key.lastIndexOf('.')))
+                .map(key -> key.split("\\.", -1)[2])
                 .distinct()
                 .count();
         final long members = keys.list("runtime.members.").entrySet().stream()

@@ -15,7 +15,7 @@ import org.gatun.coordination.Request.Op;
  *
  * <p>A session also ends as soon as any of that may have happened: the process has lost its engine, its engine has hung
  * for the token timeout, a majority of the voters have left its view, or other nodes have and the store does not respond
- * within five seconds. It never resumes. Thread-safe.
+ * within four seconds and the stall bound. It never resumes. Thread-safe.
  */
 // The dependent actions do not throw, and futures are compared by identity.
 @SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})

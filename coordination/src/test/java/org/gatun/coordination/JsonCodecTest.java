@@ -59,6 +59,8 @@ class JsonCodecTest {
 
     private record Times(ZonedDateTime zoned, OffsetDateTime offset, BigDecimal amount, Map<UUID, Duration> delays) {}
 
+    private record Loose(Map<String, @Nullable Object> values) {}
+
     private interface Open {}
 
     private record Extension(int size) implements Open {}
@@ -116,7 +118,7 @@ class JsonCodecTest {
 
     @Test
     void shouldKeepNullValuesOfMaps() throws IOException {
-        assertEquals("{\"a\":null}", text(Object.class, Collections.singletonMap("a", null)));
+        assertEquals("{\"values\":{\"a\":null}}", text(Loose.class, new Loose(Collections.singletonMap("a", null))));
     }
 
     @Test
@@ -144,6 +146,7 @@ class JsonCodecTest {
     @Test
     void shouldNotEncodeWhatItCannotDecode() {
         assertThrows(IOException.class, () -> text(ByRecord.class, new ByRecord(Map.of(new Before("a"), 1))));
+        assertThrows(IOException.class, () -> text(Loose.class, new Loose(Map.of("a", 1L))));
         assertThrows(IOException.class, () -> text(Extensible.class, new Extensible(new Extension(1))));
     }
 

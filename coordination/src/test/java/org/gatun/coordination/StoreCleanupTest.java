@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.gatun.GatunException;
+import org.gatun.ReplicaOptions;
 import org.gatun.StateLostException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,25 @@ class StoreCleanupTest extends StoreFixture {
         cluster.heal();
         for (int i = 1; i < writes.size(); i++) {
             assertTrue(await(writes.get(i)) > await(writes.get(i - 1)));
+        }
+    }
+
+    /** Between the two cancellations, another thread finds room in the replica. */
+    @Test
+    void shouldSubmitNoWriteWhileAnEarlierOneIsBeingCancelled() throws Exception {
+        final StoreHost host = new StoreHost(cluster.connect(1), "unready", ReplicaOptions.defaults(), true, () -> {});
+        try {
+            final CompletableFuture<Reply> first = new CompletableFuture<>();
+            final Thread submitter = Thread.ofPlatform().unstarted(host::submitBacklog);
+            final CompletableFuture<Thread.State> state = first.handle((reply, failure) -> {
+                submitter.start();
+                cluster.await(() -> submitter.getState() != Thread.State.RUNNABLE);
+                return submitter.getState();
+            });
+            host.cancel(List.of(first, new CompletableFuture<>()));
+            assertEquals(Thread.State.BLOCKED, await(state));
+        } finally {
+            host.close();
         }
     }
 
