@@ -9,11 +9,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Logger;
+import java.util.stream.IntStream;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
@@ -184,6 +188,39 @@ class StoreFaultTest extends StoreFixture {
             resumed.release();
         }
         assertEquals(1, other.counter("c").incrementAndGet());
+    }
+
+    @Tag("full")
+    @Test
+    void shouldWarnOfACallThatWaitsForTheReplicasButNotForALock() throws Exception {
+        final BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
+        final Logger logger = Logger.getLogger(Store.class.getName());
+        logger.setFilter(line -> {
+            // Concurrent tests share the logger.
+            if (line.getMessage().startsWith("store.warned")) {
+                warnings.add(line.getMessage());
+            }
+            return true;
+        });
+        try {
+            final DistributedLock lock = IntStream.rangeClosed(1, 3)
+                    .mapToObj(node -> track(Store.open(cluster.connect(node), "warned-complete")))
+                    .toList()
+                    .getFirst()
+                    .lock("l");
+            lock.acquire();
+            final CompletableFuture<LockGrant> waiter = inBackground(lock::acquire);
+            assertThrows(TimeoutException.class, () -> waiter.get(1, TimeUnit.SECONDS));
+            final Store alone = track(Store.open(cluster.connect(1), "warned-alone"));
+            final CompletableFuture<Optional<Entry>> read = alone.getAsync("a");
+            assertEquals(
+                    "store.warned-alone is blocked: no reachable replica has a state, and a new one needs replicas on"
+                            + " 3 nodes; they run on nodes [1]",
+                    warnings.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            assertFalse(read.isDone());
+        } finally {
+            logger.setFilter(null);
+        }
     }
 
     @Test
