@@ -23,6 +23,7 @@ public abstract class ClientProgram implements AutoCloseable {
     private final EngineUnderTest engine;
     private final Process process;
     private final BufferedWriter commands;
+    private final Thread reader;
     private final List<String> reports = new ArrayList<>();
     private final Supplier<String> diagnosis;
 
@@ -38,7 +39,7 @@ public abstract class ClientProgram implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         commands = process.outputWriter();
-        final Thread reader = new Thread(this::collect, "client-" + engine.nodeId());
+        reader = new Thread(this::collect, "client-" + engine.nodeId());
         reader.setDaemon(true);
         reader.start();
     }
@@ -146,13 +147,19 @@ public abstract class ClientProgram implements AutoCloseable {
         return String.join("\n", lines.subList(Math.max(0, lines.size() - 15), lines.size()));
     }
 
-    /** Waits for the process to exit on its own, as it does when its engine stops. */
+    /** Waits for the process to exit on its own, as it does when its engine stops, and for its last reports. */
     public final void awaitExit(final Duration timeout) {
         Await.until(
                 this + " ends",
                 timeout,
                 () -> process.isAlive() ? Optional.of("last reports:\n" + lastReports()) : Optional.empty(),
                 diagnosis);
+        try {
+            // A child that outlives the process can keep the pipe open.
+            reader.join(EXIT_TIMEOUT);
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Suspends the process with SIGSTOP, unless it has already exited. */
