@@ -29,8 +29,9 @@ public interface Codec<T> {
     /**
      * Returns a codec for JSON. Records, and sealed interfaces of records, need no annotations. The latter are identified
      * by their simple names. Maps and sets are written in sorted order, so use a list where the order matters.
-     * The codec refuses to encode what it cannot decode unchanged, such as an {@code Object} or a map whose keys are records. In a named module, open the
-     * records' package to {@code tools.jackson.databind}.
+     * The codec refuses to encode what it cannot decode unchanged, such as an {@code Object}, a class of the application
+     * that is not a record or an enum, or a map whose keys are records. In a named module, open the records'
+     * package to {@code tools.jackson.databind}.
      *
      * <p>An unknown property fails the decoding, so that no release silently drops what another has written. A missing one
      * is {@code null}, empty or 0, and a {@code null} or an empty {@code Optional} is not written. A rolling upgrade can

@@ -14,9 +14,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
@@ -25,6 +27,8 @@ import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.introspect.MixInResolver;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /** Implements {@link Codec#json}. This is the only class that needs Jackson. */
 record JsonCodec<T>(Class<T> type) implements Codec<T> {
@@ -32,7 +36,9 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
             .mixInOverrides(new SealedTypes())
             .addModule(new SimpleModule()
                     .addSerializer(Set.class, new SortedElements())
-                    .addDeserializer(Object.class, new Untyped())
+                    .setSerializerModifier(new RecordsOnly())
+                    .addDeserializer(Object.class, new Untyped<>())
+                    .addDeserializer(Number.class, new Untyped<>())
                     .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .changeDefaultPropertyInclusion(_ -> JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
             .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
@@ -102,11 +108,28 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
         }
     }
 
-    /** Refuses a value without a declared type, which would come back as a map or as another kind of number. */
-    private static final class Untyped extends ValueDeserializer<Object> {
+    /** Refuses to write a class property by property, because that omits the fields that Jackson cannot see. */
+    private static final class RecordsOnly extends ValueSerializerModifier {
+        private static final long serialVersionUID = 1;
+
         @Override
-        public Object deserialize(final JsonParser in, final DeserializationContext context) {
-            return context.reportInputMismatch(Object.class, "Object and type variables cannot be decoded");
+        public List<BeanPropertyWriter> changeProperties(
+                final SerializationConfig config,
+                final BeanDescription.Supplier bean,
+                final List<BeanPropertyWriter> properties) {
+            if (!bean.getBeanClass().isRecord()) {
+                throw new IllegalArgumentException(
+                        bean.getBeanClass().getName() + " is not a record, so some of its fields could be lost");
+            }
+            return properties;
+        }
+    }
+
+    /** Refuses a value without a declared type, which would come back as a map or as another kind of number. */
+    private static final class Untyped<T> extends ValueDeserializer<T> {
+        @Override
+        public T deserialize(final JsonParser in, final DeserializationContext context) {
+            return context.reportInputMismatch(Object.class, "Object, Number and type variables cannot be decoded");
         }
     }
 

@@ -67,6 +67,19 @@ class JsonCodecTest {
 
     private record Extensible(Open part) {}
 
+    private static final class Hidden {
+        long balance = 1;
+    }
+
+    public static class PartlyHidden {
+        public String name = "a";
+        long balance = 1;
+    }
+
+    private record Accounts(List<Hidden> hidden, List<PartlyHidden> partlyHidden) {}
+
+    private record Amount(Number value) {}
+
     private sealed interface Ambiguous {
         record Dot() implements Ambiguous {}
 
@@ -147,7 +160,18 @@ class JsonCodecTest {
     void shouldNotEncodeWhatItCannotDecode() {
         assertThrows(IOException.class, () -> text(ByRecord.class, new ByRecord(Map.of(new Before("a"), 1))));
         assertThrows(IOException.class, () -> text(Loose.class, new Loose(Map.of("a", 1L))));
+        assertThrows(IOException.class, () -> text(Amount.class, new Amount(1L)));
         assertThrows(IOException.class, () -> text(Extensible.class, new Extensible(new Extension(1))));
+    }
+
+    @Test
+    void shouldNotEncodeAClassWhoseFieldsCouldBeLost() {
+        for (final Accounts accounts : List.of(
+                new Accounts(List.of(new Hidden()), List.of()), new Accounts(List.of(), List.of(new PartlyHidden())))) {
+            final IOException failure = assertThrows(IOException.class, () -> text(Accounts.class, accounts));
+            assertTrue(failure.toString().contains("Hidden is not a record"), failure::toString);
+        }
+        assertThrows(IOException.class, () -> text(Hidden.class, new Hidden()));
     }
 
     @Test
