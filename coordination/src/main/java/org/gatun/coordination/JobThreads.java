@@ -34,7 +34,7 @@ final class JobThreads {
         }
     }
 
-    /** Interrupts the jobs other than the caller's, and waits for them until the timeout or an interrupt. */
+    /** Interrupts the jobs other than the caller's, and waits for them until the timeout, even after an interrupt. */
     void close() {
         final List<Thread> others;
         synchronized (this) {
@@ -44,15 +44,22 @@ final class JobThreads {
         }
         others.forEach(Thread::interrupt);
         final long deadlineNs = System.nanoTime() + STOP_TIMEOUT.toNanos();
-        try {
-            for (final Thread thread : others) {
-                if (!thread.join(Duration.ofNanos(deadlineNs - System.nanoTime()))) {
-                    StoreHost.LOG.log(
-                            System.Logger.Level.WARNING,
-                            name + " closes although a job still runs, so its successor will run beside it");
+        boolean isInterrupted = false;
+        for (final Thread thread : others) {
+            while (thread.isAlive() && deadlineNs - System.nanoTime() > 0) {
+                try {
+                    thread.join(Duration.ofNanos(deadlineNs - System.nanoTime()));
+                } catch (final InterruptedException e) {
+                    isInterrupted = true;
                 }
             }
-        } catch (final InterruptedException e) {
+        }
+        if (others.stream().anyMatch(Thread::isAlive)) {
+            StoreHost.LOG.log(
+                    System.Logger.Level.WARNING,
+                    name + " closes although a job still runs, so its successor will run beside it");
+        }
+        if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
     }

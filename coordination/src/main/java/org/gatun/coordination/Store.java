@@ -279,8 +279,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Interrupts the {@linkplain LeaderElection#run jobs} of this process, and waits up to ten seconds for them. Then ends
-     * its sessions and locks, and stops its replica. Idempotent.
+     * Interrupts the {@linkplain LeaderElection#run jobs} of this process, and waits up to ten seconds for them, even
+     * after an interrupt. Then ends its sessions and locks, and stops its replica. Idempotent.
      */
     @Override
     public void close() {

@@ -142,8 +142,9 @@ class DistributedLockTest extends StoreFixture {
         assertEquals(expected, assertInstanceOf(GatunException.class, failure).error());
     }
 
-    @Test
-    void shouldStayTheLeaderUntilTheJobOfAClosingStoreHasStopped() throws Exception {
+    @ParameterizedTest(name = "isInterrupted={0}")
+    @ValueSource(booleans = {false, true})
+    void shouldStayTheLeaderUntilTheJobOfAClosingStoreHasStopped(final boolean isInterrupted) throws Exception {
         final Store[] stores = openAll();
         final CountDownLatch started = new CountDownLatch(1);
         final CompletableFuture<Boolean> first = inBackground(() -> {
@@ -156,7 +157,11 @@ class DistributedLockTest extends StoreFixture {
         });
         started.await();
         final CompletableFuture<LockGrant> successor = inBackground(stores[2].election("e")::campaign);
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
         stores[1].close();
+        assertEquals(isInterrupted, Thread.interrupted());
         assertTrue(await(successor).isHeld());
         assertTrue(stores[2].get("last").isPresent());
         assertError(CsError.BAD_HANDLE, first);
