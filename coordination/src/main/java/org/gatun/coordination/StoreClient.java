@@ -269,7 +269,7 @@ final class StoreClient implements GroupListener {
         if (!isInGroup) {
             isInGroup = true;
             succession.onJoin(view);
-            pending.forEach(this::dispatch);
+            resend();
         }
         succession.onView(view, self());
         takeOverIfDue();
@@ -300,8 +300,14 @@ final class StoreClient implements GroupListener {
     private void onHostReady() {
         isHostReady = true;
         sendCensus(true);
-        pending.forEach(this::dispatch);
+        resend();
         offer();
+    }
+
+    /** Dispatches all calls again, in order. The other processes do so at the offer that must follow. */
+    private void resend() {
+        Optional.ofNullable(host).ifPresent(StoreHost::clearBacklog);
+        pending.forEach(this::dispatch);
     }
 
     private void offer() {

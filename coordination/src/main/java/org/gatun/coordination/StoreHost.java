@@ -104,6 +104,13 @@ final class StoreHost {
         }
     }
 
+    /** Forgets the waiting writes before all calls are sent again, which they would otherwise overtake. */
+    void clearBacklog() {
+        synchronized (backlog) {
+            backlog.clear();
+        }
+    }
+
     /** Cancels calls in one step, or a later write could be submitted without an earlier one. */
     void cancel(final List<CompletableFuture<Reply>> futures) {
         synchronized (backlog) {

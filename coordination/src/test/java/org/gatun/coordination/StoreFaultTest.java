@@ -223,6 +223,28 @@ class StoreFaultTest extends StoreFixture {
         }
     }
 
+    /** The snapshot makes the host send all its calls again while its backlog drains. */
+    @Tag("full")
+    @Test
+    void shouldSkipNoWriteOfAHostThatCatchesUpFromASnapshot() throws Exception {
+        final Store[] stores = openAll();
+        cluster.partition(1);
+        for (int i = 0; i < 18; i++) {
+            stores[2].put("filler", new byte[1024 * 1024]);
+        }
+        final Store patient = stores[1].withTimeout(Store.FOREVER);
+        final CompletableFuture<Optional<Entry>> read = patient.getAsync("filler");
+        final List<CompletableFuture<Long>> writes = IntStream.range(0, 3500)
+                .mapToObj(i -> patient.writeAsync(Write.put("k/" + i, new byte[8 * 1024])))
+                .toList();
+        cluster.heal();
+        assertTrue(read.get().isPresent());
+        for (final CompletableFuture<Long> write : writes) {
+            write.get();
+        }
+        assertEquals(writes.size(), patient.list("k/").entries().size());
+    }
+
     @Test
     void shouldNotSendTheWholeQueueToEachWaiter() throws Exception {
         final int waiters = 40;
