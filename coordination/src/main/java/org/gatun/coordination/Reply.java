@@ -52,7 +52,8 @@ record Reply(Status status, String message, long number, List<Entry> entries) {
         return switch (status) {
             case SESSION_ENDED -> new SessionEndedException(message);
             case REVISION_UNAVAILABLE -> new RevisionUnavailableException(message);
-            case STATE_LOST -> new StateLostException(message, false);
+            case STATE_LOST ->
+                new StateLostException(message + ". To create the store, initialize its replica()", false);
             case STATE_LOST_WITH_SURVIVOR -> new StateLostException(message, true);
             case OK, FAILED -> new GatunException(message, CsError.FAILED_OPERATION);
         };

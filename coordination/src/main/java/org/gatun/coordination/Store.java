@@ -82,7 +82,12 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Opens a store, which is created if no voter has it and all configured nodes are in the ring. Waits only for the transfer of a state that is reachable.
+     * Opens a store, which is created once every configured node has opened it and none has a state. Waits only for the
+     * transfer of a state that is reachable.
+     *
+     * <p>With a {@linkplain ReplicaOptions#withPolicy policy}, it is never created unasked, because a node that has not
+     * responded could hold it. Calls then throw {@link StateLostException} until the application has called {@link
+     * Replica#initialize} on one {@link #replica}.
      *
      * <p>With a {@linkplain ReplicaOptions#withDirectory directory}, every write that has returned survives a restart of
      * all nodes. Without one, the store is volatile: if a majority of its replicas exit together, it continues from the

@@ -419,8 +419,8 @@ final class StoreClient implements GroupListener {
 
     /** Describes what a call is waiting for. */
     String describeDelay() {
-        return Optional.ofNullable(host)
-                .map(StoreHost::describeDelay)
+        return replica()
+                .map(replica -> replica.status().description())
                 .orElse("another process of this node runs the replica, and has no quorum or does not respond");
     }
 

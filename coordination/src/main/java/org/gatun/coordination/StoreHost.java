@@ -13,10 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
-import org.gatun.Keys;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
-import org.gatun.ReplicaStatus;
 import org.gatun.StateLostException;
 import org.gatun.ipc.api.CsError;
 import org.jspecify.annotations.Nullable;
@@ -32,15 +30,15 @@ final class StoreHost {
     /** How long to wait for another write, which tells the other replicas of a commit as well as a read does. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private static final long RING_POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
-
     final StoreMachine machine = new StoreMachine(this::requestResend);
     final Replica replica;
 
     private final String name;
-    private final Keys keys;
     private final boolean isDurable;
     private final boolean mayRecover;
+    /** Only the default policy asks every configured node for a state. With another, any absent one could hold it. */
+    private final boolean asksAllNodes;
+
     private final Runnable onReady;
     /** The queries for the next linearizable read, which they all share. */
     private final Map<CompletableFuture<Reply>, Request> queries = new ConcurrentHashMap<>();
@@ -55,7 +53,6 @@ final class StoreHost {
     /** Whether a read is due even without a query. It tells the other replicas of a commit before their next tick. */
     private volatile boolean isReadDue;
 
-    private volatile boolean isAwaitingRing;
     private volatile long lastWriteNs;
     /** Whether all calls must be sent again after the next read. */
     private volatile boolean isResendDue = true;
@@ -73,10 +70,10 @@ final class StoreHost {
             final boolean mayRecover,
             final Runnable onReady) {
         this.name = name;
-        keys = gatun.keys();
         this.mayRecover = mayRecover;
         this.onReady = onReady;
         isDurable = options.directory().isPresent();
+        asksAllNodes = options.policy().isEmpty();
         replica = gatun.replicate(name, machine, options);
         reader.start();
     }
@@ -168,7 +165,7 @@ final class StoreHost {
     }
 
     private boolean canRecover(final StateLostException loss) {
-        return mayRecover && !(isDurable && loss.hasSurvivor());
+        return mayRecover && (loss.hasSurvivor() ? !isDurable : asksAllNodes);
     }
 
     boolean isStopped() {
@@ -229,36 +226,12 @@ final class StoreHost {
                         System.Logger.Level.WARNING,
                         name + " continues from the most recent copy in memory: " + Reply.descriptionOf(loss));
                 replica.recoverFromSurvivor();
-            } else if (isRingComplete()) {
-                replica.initialize();
             } else {
-                LockSupport.parkNanos(this, RING_POLL_NS);
+                replica.initialize();
             }
         } catch (final StateLostException changed) {
             // A survivor has come or gone, which the next read reports.
         }
-    }
-
-    /** Returns whether every configured node is in the ring. With fewer voters than nodes, any other could hold a state. */
-    private boolean isRingComplete() {
-        final long configured = keys.list("nodelist.node.").keySet().stream()
-                .map(key -> key.split("\\.", -1)[2])
-                .distinct()
-                .count();
-        final long members = keys.list("runtime.members.").entrySet().stream()
-                .filter(key -> key.getKey().endsWith(".status")
-                        && key.getValue().asString().equals("joined"))
-                .count();
-        isAwaitingRing = members < configured;
-        return !isAwaitingRing;
-    }
-
-    /** Describes what a call is waiting for. */
-    String describeDelay() {
-        final ReplicaStatus status = replica.status();
-        return isAwaitingRing && status.phase() == ReplicaStatus.Phase.STATE_LOST
-                ? "no reachable replica has a state, and a new one needs all configured nodes in the ring"
-                : status.description();
     }
 
     void close() {

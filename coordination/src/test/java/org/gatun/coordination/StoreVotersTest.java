@@ -2,6 +2,7 @@ package org.gatun.coordination;
 
 import static org.gatun.coordination.StoreFixture.TIMEOUT;
 import static org.gatun.coordination.StoreFixture.bytes;
+import static org.gatun.coordination.StoreFixture.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,6 +18,8 @@ import java.util.stream.IntStream;
 import org.gatun.GatunException;
 import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaOptions;
+import org.gatun.ReplicaStatus;
+import org.gatun.StateLostException;
 import org.gatun.testkit.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -27,20 +30,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store with three voters in a cluster of five nodes. */
+/** A store with three voters in a cluster of six nodes. */
 @Tag("full")
 @Timeout(60)
 class StoreVotersTest {
     private static final ReplicaOptions IN_MEMORY = ReplicaOptions.defaults().withPolicy(PartitionPolicy.majority(3));
 
     @RegisterExtension
-    final TestCluster cluster = new TestCluster(5);
+    final TestCluster cluster = new TestCluster(6);
 
     @TempDir
     Path directory;
 
     private final List<Store> opened = new ArrayList<>();
-    private final Store[] hosts = new Store[6];
+    private final Store[] hosts = new Store[7];
 
     @AfterEach
     void closeStores() {
@@ -59,7 +62,7 @@ class StoreVotersTest {
 
     private void openHosts(final boolean isDurable, final int... nodes) {
         IntStream.of(nodes).forEach(node -> hosts[node] = open(node, isDurable));
-        IntStream.of(nodes).forEach(node -> hosts[node].get("ready"));
+        IntStream.of(nodes).forEach(node -> hosts[node].replica().orElseThrow().initialize(TIMEOUT));
     }
 
     @ParameterizedTest(name = "diskHangs={0}")
@@ -113,10 +116,27 @@ class StoreVotersTest {
         hosts[3].close();
         IntStream.of(3, 4, 5).forEach(node -> hosts[node] = open(node, false));
         final GatunException failure =
-                assertThrows(GatunException.class, () -> hosts[4].lock("l").tryAcquire(Duration.ofSeconds(2)));
-        assertTrue(failure.toString().contains("all configured nodes"), failure::toString);
+                assertThrows(StateLostException.class, () -> hosts[4].lock("l").tryAcquire(TIMEOUT));
+        assertTrue(failure.toString().contains("To create the store"), failure::toString);
         cluster.heal();
+        awaitState(4);
         assertEquals(1, hosts[4].lock("l").holder().orElseThrow().nodeId());
         assertTrue(held.isHeld());
+    }
+
+    @Test
+    void shouldCreateNoSecondStoreWhileTheVotersRestart() {
+        openHosts(true, 1, 2, 3);
+        hosts[1].put("a", bytes("x"));
+        IntStream.of(1, 2, 3).forEach(node -> hosts[node].close());
+        IntStream.of(4, 5, 6).forEach(node -> hosts[node] = open(node, true));
+        assertThrows(StateLostException.class, () -> hosts[4].get("a"));
+        IntStream.of(1, 2, 3).forEach(node -> hosts[node] = open(node, true));
+        awaitState(4);
+        assertEquals("x", text(hosts[4].get("a").orElseThrow()));
+    }
+
+    private void awaitState(final int node) {
+        cluster.await(() -> hosts[node].replica().orElseThrow().status().phase() == ReplicaStatus.Phase.READY);
     }
 }
