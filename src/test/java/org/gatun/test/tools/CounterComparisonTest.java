@@ -41,7 +41,8 @@ class CounterComparisonTest {
             + "|stats\\.ipcs\\.(global\\.active|.*\\.(queue.*|flow_control.*|send_retries|overload))";
     /** Matches the counters that depend on the order in which the nodes started, of which only growth is compared. */
     private static final String FORMATION =
-            "stats\\.srp\\.(.*_[rt]x|.*_lost|consensus_timeouts|rx_msg_dropped)|runtime\\.services\\.votequorum\\..*";
+            "stats\\.srp\\.(.*_[rt]x|.*_lost|consensus_timeouts|rx_msg_dropped)|runtime\\.services\\.votequorum\\..*"
+                    + "|stats\\.knet\\..*_retries";
     /** Matches the counters of token holds and of the frames that they cause, which a busy ring may have or not. */
     private static final String HOLDS = "stats\\.srp\\.(memb_merge_detect|token_hold_cancel)_.x";
     /** Matches the measurements, which may rise or fall. */
