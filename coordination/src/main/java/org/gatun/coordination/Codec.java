@@ -28,10 +28,14 @@ public interface Codec<T> {
 
     /**
      * Returns a codec for JSON. Records, and sealed interfaces of records, need no annotations. The latter are identified
-     * by their simple names. Maps and sets are written in sorted order, so use a list where the order matters.
-     * The codec refuses to encode what it cannot decode unchanged, such as an {@code Object}, a class of the application
-     * that is not a record or an enum, or a map whose keys are records. In a named module, open the records'
-     * package to {@code tools.jackson.databind}.
+     * by their simple names, and enum constants by their names. In a named module, open the records' package to {@code
+     * tools.jackson.databind}.
+     *
+     * <p>A value may also contain primitives, strings, arrays, optionals, {@code BigInteger}, {@code BigDecimal}, {@code
+     * UUID}, {@code URI}, {@code Currency}, the classes of {@code java.time}, and the JDK's lists, deques, sets and maps.
+     * The codec refuses to encode anything else, a component declared as {@code Object} or {@code Number}, and a map whose
+     * keys are records. Maps and sets are written in sorted order and without a comparator, so use a list where the order
+     * matters.
      *
      * <p>An unknown property fails the decoding, so that no release silently drops what another has written. A missing one
      * is {@code null}, empty or 0, and a {@code null} or an empty {@code Optional} is not written. A rolling upgrade can

@@ -4,11 +4,21 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
 import java.util.Arrays;
+import java.util.Currency;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -17,6 +27,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
@@ -24,11 +35,13 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.introspect.MixInResolver;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
-import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.MapType;
 
 /** Implements {@link Codec#json}. This is the only class that needs Jackson. */
 record JsonCodec<T>(Class<T> type) implements Codec<T> {
@@ -36,7 +49,8 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
             .mixInOverrides(new SealedTypes())
             .addModule(new SimpleModule()
                     .addSerializer(Set.class, new SortedElements())
-                    .setSerializerModifier(new RecordsOnly())
+                    .setSerializerModifier(new KnownClasses())
+                    .addKeyDeserializer(Object.class, new UntypedKey())
                     .addDeserializer(Object.class, new Untyped<>())
                     .addDeserializer(Number.class, new Untyped<>())
                     .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
@@ -45,6 +59,7 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING, EnumFeature.READ_ENUMS_USING_TO_STRING)
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .build();
@@ -74,6 +89,10 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
         }
     }
 
+    private static boolean isInJdk(final Class<?> type) {
+        return type.getName().startsWith("java.");
+    }
+
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
     private interface Named {}
 
@@ -81,7 +100,7 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
     private static final class SealedTypes implements MixInResolver {
         @Override
         public @Nullable Class<?> findMixInClassFor(final Class<?> type) {
-            if (!type.isSealed() || type.isEnum() || type.getName().startsWith("java.")) {
+            if (!type.isSealed() || type.isEnum() || isInJdk(type)) {
                 return null;
             }
             final List<Class<?>> leaves = leavesOf(type).distinct().toList();
@@ -108,20 +127,78 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
         }
     }
 
-    /** Refuses to write a class property by property, because that omits the fields that Jackson cannot see. */
-    private static final class RecordsOnly extends ValueSerializerModifier {
+    /** Refuses every class that is not known to come back unchanged. Jackson silently omits parts of many others. */
+    private static final class KnownClasses extends ValueSerializerModifier {
         private static final long serialVersionUID = 1;
+        private static final Set<Class<?>> VALUES = Set.of(
+                String.class,
+                Boolean.class,
+                Character.class,
+                Byte.class,
+                Short.class,
+                Integer.class,
+                Long.class,
+                Float.class,
+                Double.class,
+                BigInteger.class,
+                BigDecimal.class,
+                UUID.class,
+                URI.class,
+                Currency.class,
+                Optional.class,
+                OptionalInt.class,
+                OptionalLong.class,
+                OptionalDouble.class);
 
         @Override
-        public List<BeanPropertyWriter> changeProperties(
+        public ValueSerializer<?> modifySerializer(
                 final SerializationConfig config,
                 final BeanDescription.Supplier bean,
-                final List<BeanPropertyWriter> properties) {
-            if (!bean.getBeanClass().isRecord()) {
+                final ValueSerializer<?> serializer) {
+            final Class<?> type = bean.getBeanClass();
+            final boolean isKnown = type.isRecord()
+                    || type.isPrimitive()
+                    || Enum.class.isAssignableFrom(type)
+                    || VALUES.contains(type)
+                    || type.getPackageName().equals("java.time");
+            return check(type, isKnown, serializer);
+        }
+
+        @Override
+        public ValueSerializer<?> modifyCollectionSerializer(
+                final SerializationConfig config,
+                final CollectionType type,
+                final BeanDescription.Supplier bean,
+                final ValueSerializer<?> serializer) {
+            // A priority queue does not iterate in the order in which it is polled.
+            final boolean hasOwnOrder = type.isTypeOrSubTypeOf(Queue.class) && !type.isTypeOrSubTypeOf(Deque.class);
+            return check(type.getRawClass(), isInJdk(type.getRawClass()) && !hasOwnOrder, serializer);
+        }
+
+        @Override
+        public ValueSerializer<?> modifyMapSerializer(
+                final SerializationConfig config,
+                final MapType type,
+                final BeanDescription.Supplier bean,
+                final ValueSerializer<?> serializer) {
+            return check(type.getRawClass(), isInJdk(type.getRawClass()), serializer);
+        }
+
+        private static ValueSerializer<?> check(
+                final Class<?> type, final boolean isKnown, final ValueSerializer<?> serializer) {
+            if (!isKnown) {
                 throw new IllegalArgumentException(
-                        bean.getBeanClass().getName() + " is not a record, so some of its fields could be lost");
+                        type.getName() + " could change when it is decoded. Use a record instead");
             }
-            return properties;
+            return serializer;
+        }
+    }
+
+    /** Refuses a map key without a declared type, which would come back as a string. */
+    private static final class UntypedKey extends KeyDeserializer {
+        @Override
+        public Object deserializeKey(final String key, final DeserializationContext context) {
+            return context.reportInputMismatch(Object.class, "Object and type variables cannot be decoded as keys");
         }
     }
 

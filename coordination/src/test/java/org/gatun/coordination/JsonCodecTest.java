@@ -1,6 +1,7 @@
 package org.gatun.coordination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,23 +11,45 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.OffsetDateTime;
+import java.time.Period;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Currency;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class JsonCodecTest {
     private sealed interface Shape {}
@@ -67,16 +90,50 @@ class JsonCodecTest {
 
     private record Extensible(Open part) {}
 
-    private static final class Hidden {
-        long balance = 1;
-    }
-
-    public static class PartlyHidden {
+    public static class Account {
         public String name = "a";
         long balance = 1;
     }
 
-    private record Accounts(List<Hidden> hidden, List<PartlyHidden> partlyHidden) {}
+    @SuppressWarnings("serial")
+    public static class Cart extends ArrayList<String> {
+        long cents = 1;
+    }
+
+    @SuppressWarnings("serial")
+    public static class Prices extends HashMap<String, Long> {
+        String currency = "EUR";
+    }
+
+    private record Shop(List<Account> accounts, List<List<String>> carts, List<Map<String, Long>> prices) {}
+
+    private record Index<K>(Map<K, String> names) {}
+
+    private enum Money {
+        USD,
+        CAD {
+            @Override
+            int digits() {
+                return 3;
+            }
+        };
+
+        int digits() {
+            return 2;
+        }
+
+        @Override
+        public String toString() {
+            return "$";
+        }
+    }
+
+    private record Wallet(Money one, List<Money> list, EnumSet<Money> set, Map<Money, Currency> keys) {}
+
+    private record Numbers(byte a, Short b, char c, float d, Double e, BigInteger f, List<Long> g, OptionalInt h) {}
+
+    private record Containers(
+            Deque<Optional<String>> a, NavigableMap<Long, URI> b, Set<Map<String, LocalDate>> c, Optional<Shape> d) {}
 
     private record Amount(Number value) {}
 
@@ -161,17 +218,70 @@ class JsonCodecTest {
         assertThrows(IOException.class, () -> text(ByRecord.class, new ByRecord(Map.of(new Before("a"), 1))));
         assertThrows(IOException.class, () -> text(Loose.class, new Loose(Map.of("a", 1L))));
         assertThrows(IOException.class, () -> text(Amount.class, new Amount(1L)));
+        assertThrows(IOException.class, () -> text(Index.class, new Index<>(Map.of(7L, "a"))));
         assertThrows(IOException.class, () -> text(Extensible.class, new Extensible(new Extension(1))));
     }
 
+    static Stream<Object> lossyValues() {
+        return Stream.of(
+                new Account(),
+                new Shop(List.of(new Account()), List.of(), List.of()),
+                new Shop(List.of(), List.of(new Cart()), List.of()),
+                new Shop(List.of(), List.of(), List.of(new Prices())),
+                Path.of("relative"),
+                Pattern.compile("a", Pattern.CASE_INSENSITIVE),
+                new PriorityQueue<>(),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 80));
+    }
+
+    @ParameterizedTest
+    @MethodSource("lossyValues")
+    void shouldNotEncodeAClassWhoseFieldsCouldBeLost(final Object value) {
+        final IOException failure = assertThrows(IOException.class, () -> roundTrip(value.getClass(), value));
+        assertTrue(failure.toString().contains("could change when it is decoded"), failure::toString);
+    }
+
+    static Stream<Object> supportedValues() {
+        return Stream.of(
+                "",
+                Long.MIN_VALUE,
+                ZoneOffset.UTC,
+                Period.ofDays(1),
+                new Wallet(
+                        Money.CAD,
+                        List.of(Money.USD, Money.CAD),
+                        EnumSet.allOf(Money.class),
+                        Map.of(Money.USD, Currency.getInstance("USD"), Money.CAD, Currency.getInstance("CAD"))),
+                new Numbers(
+                        (byte) -1,
+                        (short) 1,
+                        'c',
+                        0.1f,
+                        Double.NaN,
+                        BigInteger.TEN.pow(40),
+                        List.of(1L),
+                        OptionalInt.of(1)),
+                new Containers(
+                        new LinkedList<>(List.of(Optional.of("a"), Optional.empty())),
+                        new TreeMap<>(Map.of(1L, URI.create("a:b"))),
+                        Set.of(Map.of("a", LocalDate.EPOCH)),
+                        Optional.of(new Dot())));
+    }
+
+    @ParameterizedTest
+    @MethodSource("supportedValues")
+    void shouldKeepSupportedValues(final Object value) throws IOException {
+        assertEquals(value, roundTrip(value.getClass(), value));
+    }
+
     @Test
-    void shouldNotEncodeAClassWhoseFieldsCouldBeLost() {
-        for (final Accounts accounts : List.of(
-                new Accounts(List.of(new Hidden()), List.of()), new Accounts(List.of(), List.of(new PartlyHidden())))) {
-            final IOException failure = assertThrows(IOException.class, () -> text(Accounts.class, accounts));
-            assertTrue(failure.toString().contains("Hidden is not a record"), failure::toString);
-        }
-        assertThrows(IOException.class, () -> text(Hidden.class, new Hidden()));
+    void shouldKeepArrays() throws IOException {
+        assertArrayEquals(new byte[] {-1}, roundTrip(byte[].class, new byte[] {-1}));
+        assertArrayEquals(new Shape[] {new Dot()}, roundTrip(Shape[].class, new Shape[] {new Dot()}));
+    }
+
+    private static <T> T roundTrip(final Class<T> type, final Object value) throws IOException {
+        return parse(type, text(type, type.cast(value)));
     }
 
     @Test
