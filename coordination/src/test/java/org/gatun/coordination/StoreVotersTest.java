@@ -30,20 +30,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store with three voters in a cluster of six nodes. */
+/** A store with three voters in a cluster of seven nodes. */
 @Tag("full")
 @Timeout(60)
 class StoreVotersTest {
     private static final ReplicaOptions IN_MEMORY = ReplicaOptions.defaults().withPolicy(PartitionPolicy.majority(3));
 
     @RegisterExtension
-    final TestCluster cluster = new TestCluster(6);
+    final TestCluster cluster = new TestCluster(7);
 
     @TempDir
     Path directory;
 
     private final List<Store> opened = new ArrayList<>();
-    private final Store[] hosts = new Store[7];
+    private final Store[] hosts = new Store[8];
 
     @AfterEach
     void closeStores() {
@@ -52,10 +52,11 @@ class StoreVotersTest {
     }
 
     private Store open(final int node, final boolean isDurable) {
-        final Store store = Store.open(
-                cluster.connect(node),
-                "test",
-                isDurable ? IN_MEMORY.withDirectory(directory.resolve("node" + node)) : IN_MEMORY);
+        return open(node, isDurable ? IN_MEMORY.withDirectory(directory.resolve("node" + node)) : IN_MEMORY);
+    }
+
+    private Store open(final int node, final ReplicaOptions options) {
+        final Store store = Store.open(cluster.connect(node), "test", options);
         opened.add(store);
         return store.withTimeout(TIMEOUT);
     }
@@ -134,6 +135,32 @@ class StoreVotersTest {
         IntStream.of(1, 2, 3).forEach(node -> hosts[node] = open(node, true));
         awaitState(4);
         assertEquals("x", text(hosts[4].get("a").orElseThrow()));
+    }
+
+    @Test
+    void shouldCreateNoSecondStoreFromASurvivorThatHasMissedAddedVoters() throws Exception {
+        final ReplicaOptions defaults = ReplicaOptions.defaults();
+        IntStream.rangeClosed(1, 7).forEach(node -> hosts[node] = open(node, defaults));
+        IntStream.rangeClosed(1, 7).forEach(node -> hosts[node].get("ready"));
+        hosts[2].replica().orElseThrow().changeVoters(Set.of(1, 2, 3), TIMEOUT);
+        hosts[1].get("ready");
+        cluster.pause(1);
+        hosts[4].replica().orElseThrow().changeVoters(Set.of(1, 2, 3, 4, 5, 6, 7), TIMEOUT);
+        final LockGrant held = hosts[4].lock("l").acquire();
+        // As above, a view makes the holder's host announce the new voters.
+        open(4, defaults).get("ready");
+        cluster.partition(1, 2, 3);
+        hosts[2].close();
+        hosts[3].close();
+        cluster.resume(1);
+        IntStream.of(2, 3).forEach(node -> hosts[node] = open(node, defaults));
+        final GatunException failure =
+                assertThrows(GatunException.class, () -> hosts[2].lock("l").tryAcquire(Duration.ofSeconds(10)));
+        assertTrue(failure.toString().contains("needs replicas on 7 nodes"), failure::toString);
+        assertTrue(held.isHeld());
+        cluster.heal();
+        assertEquals(4, hosts[2].lock("l").holder().orElseThrow().nodeId());
+        assertTrue(held.isHeld());
     }
 
     private void awaitState(final int node) {

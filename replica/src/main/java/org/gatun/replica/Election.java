@@ -26,6 +26,7 @@ import org.gatun.replica.Decision.Outcome;
  *  the holders are a majority                                     CONTINUE
  *  a voter is absent                                              NO_QUORUM
  *  half are holders, and the others' states were in memory        CONTINUE
+ *  fewer nodes than the policy of one of those others has voters  NO_QUORUM
  *  any other                                                      STATE_LOST
  * </pre>
  *
@@ -142,9 +143,25 @@ final class Election {
             others.removeAll(holders());
             final boolean mayReturn =
                     others.stream().anyMatch(node -> start.voters().directoryOf(node) > 0);
-            return start.voters().intersectsEveryQuorum(holders()) && !mayReturn
-                    ? Outcome.CONTINUE
-                    : Outcome.STATE_LOST;
+            if (start.voters().intersectsEveryQuorum(holders()) && !mayReturn) {
+                return Outcome.CONTINUE;
+            }
+            return present().size() < nodesToHear() ? Outcome.NO_QUORUM : Outcome.STATE_LOST;
+        }
+
+        /**
+         * Returns how many nodes must respond before this state counts as lost. Its holders may have missed the addition
+         * of voters that now have a majority. The voters that have lost their data have restarted since, with a newer
+         * policy.
+         */
+        int nodesToHear() {
+            return positions.entrySet().stream()
+                    .filter(entry ->
+                            start.voters().all().contains(entry.getKey().nodeId())
+                                    && !isHolder(entry.getKey().nodeId(), entry.getValue()))
+                    .mapToInt(entry -> entry.getValue().voterCount())
+                    .max()
+                    .orElse(0);
         }
 
         boolean hasClaimAgainst(final Candidate chosen) {
@@ -294,9 +311,15 @@ final class Election {
         final Set<Integer> voters = decision.start().voters().all();
         final Set<Integer> absent = new TreeSet<>(voters);
         absent.removeAll(chosen.present().keySet());
-        return "of the voters " + voters + ", too few hold the state (nodes " + chosen.holders() + "); "
-                + (isLost
-                        ? "the others have lost their data, so committed commands may be lost"
-                        : "no replica is reachable on nodes " + absent);
+        final String cause;
+        if (isLost) {
+            cause = "the others have lost their data, so committed commands may be lost";
+        } else if (absent.isEmpty()) {
+            cause = "other nodes might, so the partition policy needs replicas on " + chosen.nodesToHear()
+                    + " nodes; they run on nodes " + chosen.present().keySet();
+        } else {
+            cause = "no replica is reachable on nodes " + absent;
+        }
+        return "of the voters " + voters + ", too few hold the state (nodes " + chosen.holders() + "); " + cause;
     }
 }

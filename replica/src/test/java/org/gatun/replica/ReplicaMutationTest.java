@@ -102,6 +102,11 @@ class ReplicaMutationTest {
                         "ReplicaPartitionTest#shouldNeedAMajorityOfTheNewVotersDuringAChange"),
                 mutant(
                         "Election",
+                        "present().size() < nodesToHear()",
+                        "false",
+                        "ReplicaPartitionTest#shouldNotReportALossWhileAddedNodesAreAbsent"),
+                mutant(
+                        "Election",
                         "voters.isJoint() && wasActive",
                         "voters.isJoint()",
                         "ReplicaPartitionTest#shouldStayInTheJointConfigurationUntilItIsCommitted"),

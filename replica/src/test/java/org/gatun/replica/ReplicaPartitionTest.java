@@ -236,6 +236,30 @@ class ReplicaPartitionTest {
         assertEquals(List.of(7L, 8L), group.process(4).machine.log());
     }
 
+    /** Node 1 has missed the addition of nodes 4 and 5, and all the voters that it knows respond. */
+    @Test
+    void shouldNotReportALossWhileAddedNodesAreAbsent() {
+        start(MAX_NODES, 1);
+        separate(1);
+        core(3).requestVoters(VoterSet.of(Set.of(1, 2, 3, 4, 5)));
+        settle();
+        assertNotNull(submit(4, 8).response);
+        for (final int node : List.of(2, 3)) {
+            group.kill(node);
+            group.start(node, PartitionPolicy.majority(MAX_NODES));
+        }
+        separate(4, 5);
+        settle();
+        assertEquals(
+                "of the voters [1, 2, 3], too few hold the state (nodes [1]); other nodes might, so the partition policy"
+                        + " needs replicas on 5 nodes; they run on nodes [1, 2, 3]",
+                core(2).report().status().description());
+        assertEquals(Phase.NO_QUORUM, core(2).report().status().phase());
+        separate();
+        assertNotNull(submit(1, 9).response);
+        assertEquals(List.of(7L, 8L, 9L), group.process(1).machine.log());
+    }
+
     /** The state begins while the clocks are fast, and its survivor lacks the last commands. */
     @Test
     void shouldNotRepeatAnIndexAfterTheClocksWereSetBackIfAReplicaSurvives() {
