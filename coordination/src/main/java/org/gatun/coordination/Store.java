@@ -290,7 +290,12 @@ public final class Store implements AutoCloseable {
     @Override
     public void close() {
         client.jobs.close();
+        // An interrupt would end the wait for the replica, whose directory would then still be in use.
+        final boolean isInterrupted = Thread.interrupted();
         client.close();
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     Reply call(final Request request) {
