@@ -85,20 +85,19 @@ public final class Store implements AutoCloseable {
      * Opens a store, which is created once every configured node has opened it and none has a state. Waits only for the
      * transfer of a state that is reachable.
      *
-     * <p>With a {@linkplain ReplicaOptions#withPolicy policy}, it is never created unasked, because a node that has not
-     * responded could hold it. Calls then throw {@link StateLostException} until the application has called {@link
-     * Replica#initialize} on one {@link #replica}.
+     * <p>With a {@linkplain ReplicaOptions#withPolicy policy}, this method acts like {@link #openExisting}, because a node
+     * that has not responded could hold the state.
      *
      * <p>With a {@linkplain ReplicaOptions#withDirectory directory}, every write that has returned survives a restart of
      * all nodes. Without one, the store is volatile: if a majority of its replicas exit together, it continues from the
-     * most recent copy that is left, or else empty, once every voter runs again.
+     * most recent copy that is left, or else empty, once every configured node runs it again.
      *
      * @param name the store's name, at most 114 bytes in UTF-8; its group is named {@code store.} followed by this name
      * @throws GatunException EXIST if this process has the store open; NO_RESOURCES if too many others have; see also {@link Gatun#replicate(String,
      *     org.gatun.StateMachine, ReplicaOptions)}
      */
     public static Store open(final Gatun gatun, final String name, final ReplicaOptions options) {
-        return start(gatun, name, options, true);
+        return start(gatun, name, options, options.policy().isEmpty());
     }
 
     /**

@@ -36,9 +36,6 @@ final class StoreHost {
     private final String name;
     private final boolean isDurable;
     private final boolean mayRecover;
-    /** Only the default policy asks every configured node for a state. With another, any absent one could hold it. */
-    private final boolean asksAllNodes;
-
     private final Runnable onReady;
     /** The queries for the next linearizable read, which they all share. */
     private final Map<CompletableFuture<Reply>, Request> queries = new ConcurrentHashMap<>();
@@ -73,7 +70,6 @@ final class StoreHost {
         this.mayRecover = mayRecover;
         this.onReady = onReady;
         isDurable = options.directory().isPresent();
-        asksAllNodes = options.policy().isEmpty();
         replica = gatun.replicate(name, machine, options);
         reader.start();
     }
@@ -165,7 +161,7 @@ final class StoreHost {
     }
 
     private boolean canRecover(final StateLostException loss) {
-        return mayRecover && (loss.hasSurvivor() ? !isDurable : asksAllNodes);
+        return mayRecover && !(isDurable && loss.hasSurvivor());
     }
 
     boolean isStopped() {

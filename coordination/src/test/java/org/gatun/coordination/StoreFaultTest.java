@@ -16,12 +16,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
 import org.gatun.Member;
+import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.StateLostException;
 import org.gatun.View;
@@ -221,6 +223,35 @@ class StoreFaultTest extends StoreFixture {
         } finally {
             logger.setFilter(null);
         }
+    }
+
+    @Test
+    void shouldFreeTheDirectoryWhenAnInterruptedThreadCloses() {
+        isDurable = true;
+        final Store[] stores = openAll();
+        cluster.hangDisk(1);
+        stores[2].put("a", bytes("x"));
+        CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS).execute(() -> cluster.repairDisk(1));
+        Thread.currentThread().interrupt();
+        stores[1].close();
+        assertTrue(Thread.interrupted());
+        assertEquals("x", text(open(1).get("a").orElseThrow()));
+    }
+
+    @Test
+    void shouldLeaveTheRecoveryOfAStoreWithAPolicyToTheApplication() {
+        final IntFunction<Store> start = node ->
+                track(Store.open(cluster.connect(node), "test", options(node).withPolicy(PartitionPolicy.majority(3))));
+        final List<Store> stores = IntStream.rangeClosed(1, 3).mapToObj(start).toList();
+        stores.forEach(store -> store.replica().ifPresent(Replica::initialize));
+        final Store survivor = stores.getLast();
+        survivor.put("a", bytes("x"));
+        stores.subList(0, 2).forEach(Store::close);
+        final List<Store> restarted = List.of(start.apply(1), start.apply(2));
+        assertTrue(
+                assertThrows(StateLostException.class, () -> survivor.get("a")).hasSurvivor());
+        survivor.replica().orElseThrow().recoverFromSurvivor(TIMEOUT);
+        assertEquals("x", text(restarted.getFirst().get("a").orElseThrow()));
     }
 
     /** The snapshot makes the host send all its calls again while its backlog drains. */
