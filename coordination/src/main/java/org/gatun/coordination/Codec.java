@@ -33,9 +33,10 @@ public interface Codec<T> {
      *
      * <p>A value may also contain primitives, strings, arrays, optionals, {@code BigInteger}, {@code BigDecimal}, {@code
      * UUID}, {@code URI}, {@code Currency}, the classes of {@code java.time}, and the JDK's lists, deques, sets and maps.
-     * The codec refuses to encode anything else, a component declared as {@code Object} or {@code Number}, and a map whose
-     * keys are records. Maps and sets are written in sorted order and without a comparator, so use a list where the order
-     * matters.
+     * The keys of a map must be comparable, and neither records nor {@code BigDecimal}. The codec refuses to encode
+     * anything else, and whatever it could not decode, such as a component that is declared as {@code Object}, {@code
+     * Number} or {@code Collection}. Maps and sets are written in sorted order and without a comparator, so use a list
+     * where the order matters.
      *
      * <p>An unknown property fails the decoding, so that no release silently drops what another has written. A missing one
      * is {@code null}, empty or 0, and a {@code null} or an empty {@code Optional} is not written. A rolling upgrade can

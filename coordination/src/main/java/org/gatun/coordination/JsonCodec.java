@@ -4,10 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.io.IOException;
+import java.io.Serializable;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Currency;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -27,6 +29,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationConfig;
@@ -53,6 +56,8 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
                     .addKeyDeserializer(Object.class, new UntypedKey())
                     .addDeserializer(Object.class, new Untyped<>())
                     .addDeserializer(Number.class, new Untyped<>())
+                    .addDeserializer(Serializable.class, new Untyped<>())
+                    .addDeserializer(Collection.class, new Untyped<>())
                     .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .changeDefaultPropertyInclusion(_ -> JsonInclude.Value.construct(Include.NON_ABSENT, Include.ALWAYS))
             .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
@@ -155,13 +160,30 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
                 final SerializationConfig config,
                 final BeanDescription.Supplier bean,
                 final ValueSerializer<?> serializer) {
-            final Class<?> type = bean.getBeanClass();
-            final boolean isKnown = type.isRecord()
+            return check(bean.getBeanClass(), isKnown(bean.getBeanClass()), serializer);
+        }
+
+        /** Keys are sorted, which needs an order that is consistent with equals. Object stands for a class not yet known. */
+        @Override
+        public ValueSerializer<?> modifyKeySerializer(
+                final SerializationConfig config,
+                final JavaType type,
+                final BeanDescription.Supplier bean,
+                final ValueSerializer<?> serializer) {
+            final Class<?> key = type.getRawClass();
+            final boolean isSortable = Comparable.class.isAssignableFrom(key) && key != BigDecimal.class;
+            if (key != Object.class && !(isKnown(key) && isSortable && !key.isRecord())) {
+                throw new IllegalArgumentException(key.getName() + " cannot be the key of a map. Use a string instead");
+            }
+            return serializer;
+        }
+
+        private static boolean isKnown(final Class<?> type) {
+            return type.isRecord()
                     || type.isPrimitive()
                     || Enum.class.isAssignableFrom(type)
                     || VALUES.contains(type)
                     || type.getPackageName().equals("java.time");
-            return check(type, isKnown, serializer);
         }
 
         @Override
@@ -206,7 +228,8 @@ record JsonCodec<T>(Class<T> type) implements Codec<T> {
     private static final class Untyped<T> extends ValueDeserializer<T> {
         @Override
         public T deserialize(final JsonParser in, final DeserializationContext context) {
-            return context.reportInputMismatch(Object.class, "Object, Number and type variables cannot be decoded");
+            return context.reportInputMismatch(
+                    Object.class, "Object, Number, Serializable, Collection and type variables cannot be decoded");
         }
     }
 

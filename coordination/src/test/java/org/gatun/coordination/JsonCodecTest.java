@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.Serializable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
@@ -27,6 +28,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Currency;
 import java.util.Deque;
@@ -137,6 +139,16 @@ class JsonCodecTest {
 
     private record Amount(Number value) {}
 
+    private record Id(Serializable value) {}
+
+    private record Items(Collection<String> names) {}
+
+    private record ByAmount(Map<BigDecimal, String> names) {}
+
+    private record ByCurrency(Map<Currency, String> names) {}
+
+    private record ByPath(Map<Path, String> names) {}
+
     private sealed interface Ambiguous {
         record Dot() implements Ambiguous {}
 
@@ -219,6 +231,8 @@ class JsonCodecTest {
         assertThrows(IOException.class, () -> text(Loose.class, new Loose(Map.of("a", 1L))));
         assertThrows(IOException.class, () -> text(Amount.class, new Amount(1L)));
         assertThrows(IOException.class, () -> text(Index.class, new Index<>(Map.of(7L, "a"))));
+        assertThrows(IOException.class, () -> text(Id.class, new Id(new UUID(1, 2))));
+        assertThrows(IOException.class, () -> text(Items.class, new Items(Set.of("a"))));
         assertThrows(IOException.class, () -> text(Extensible.class, new Extensible(new Extension(1))));
     }
 
@@ -239,6 +253,20 @@ class JsonCodecTest {
     void shouldNotEncodeAClassWhoseFieldsCouldBeLost(final Object value) {
         final IOException failure = assertThrows(IOException.class, () -> roundTrip(value.getClass(), value));
         assertTrue(failure.toString().contains("could change when it is decoded"), failure::toString);
+    }
+
+    static Stream<Object> unsuitableKeys() {
+        return Stream.of(
+                new ByAmount(Map.of(new BigDecimal("1.0"), "a", new BigDecimal("1.00"), "b")),
+                new ByCurrency(Map.of(Currency.getInstance("EUR"), "a")),
+                new ByPath(Map.of(Path.of("relative"), "a")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("unsuitableKeys")
+    void shouldNotEncodeKeysThatCouldMergeOrChange(final Object value) {
+        final IOException failure = assertThrows(IOException.class, () -> roundTrip(value.getClass(), value));
+        assertTrue(failure.toString().contains("cannot be the key of a map"), failure::toString);
     }
 
     static Stream<Object> supportedValues() {
