@@ -118,6 +118,8 @@ class TypedReplicaTest {
         assertFalse(result.isDone());
         cluster.repairDisk(3);
         assertEquals(List.of("a", "b"), result.join().words());
+        // Otherwise the replica fails at the end, and may still write while its directory is deleted.
+        cluster.repairDisk(2);
     }
 
     @Test
