@@ -186,8 +186,9 @@ class ReplicaLinearizabilityTest {
         kill(4);
         kill(5);
         final long lostNs = System.nanoTime();
-        launch(4, NODES);
-        launch(5, NODES);
+        // Nodes 1 and 2 are retired, and a policy that still counted them would wait for them.
+        launch(4, 3);
+        launch(5, 3);
         cluster.network().heal();
         awaitLoss(lostNs, true);
         assertEquals("lost, survivor=true", call(4, "initialize"));
