@@ -22,7 +22,8 @@ public interface StateMachine {
      *
      * @param index the command's position in the log, which serves as a fencing token. It is positive and grows with
      *     each command, though not always by one. It also grows after the state was lost,
-     *     provided that no node's clock is wrong by more than the age of the lost state
+     *     provided that no node's clock is wrong by more than the age of the lost state. A survivor's last commands
+     *     before {@link #onRecovery} may repeat an index of the lost state; their submitters receive no result
      * @param command the command, from position 0 to the limit; the state machine may keep or modify it
      * @return the result for the submitter, whose ownership passes to the replica. The submitter receives {@code null}
      *     as an empty array

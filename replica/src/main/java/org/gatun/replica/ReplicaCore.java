@@ -463,6 +463,11 @@ final class ReplicaCore {
         if (refusal != null && (refusal != Refusal.FOREIGN || epoch != null)) {
             throw refusal.failure();
         }
+        if (start.hasState() && start.state().id() != own.state().id()) {
+            // A survivor's last entries keep their indexes, at which the lost state may have committed other commands.
+            submissions.rejectSent(
+                    new StateLostException("the state was lost and recovered while this command was pending", true));
+        }
         final long recorded = start.voters().directoryOf(context.self.nodeId());
         if (epoch != null && recorded != 0 && recorded != own.directory()) {
             if (election.positions.values().stream().anyMatch(other -> other.directory() == recorded)) {

@@ -202,6 +202,11 @@ final class SubmissionTracker {
         List.of(sent, reads, unsent).forEach(queue -> reject(queue, ordinal, reason));
     }
 
+    /** Fails the commands that have been sent, and so may be in a log. */
+    void rejectSent(final GatunException reason) {
+        reject(sent, Long.MAX_VALUE, reason);
+    }
+
     void rejectAll(final GatunException reason) {
         pending.forEach(queue -> reject(queue, Long.MAX_VALUE, reason));
     }

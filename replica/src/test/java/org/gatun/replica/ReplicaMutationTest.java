@@ -101,6 +101,11 @@ class ReplicaMutationTest {
                         "true",
                         "ReplicaPartitionTest#shouldNeedAMajorityOfTheNewVotersDuringAChange"),
                 mutant(
+                        "ReplicaCore",
+                        "start.state().id() != own.state().id()",
+                        "false",
+                        "ReplicaPartitionTest#shouldNotAcknowledgeASurvivorsCommandWithAnIndexOfTheLostState"),
+                mutant(
                         "Election",
                         "present().size() < nodesToHear()",
                         "false",

@@ -2,6 +2,7 @@ package org.gatun.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaStatus.Phase;
+import org.gatun.StateLostException;
 import org.junit.jupiter.api.Test;
 
 /** Partitions at the moments at which voters change or states of different identities meet. */
@@ -173,8 +175,10 @@ class ReplicaPartitionTest {
         settle();
         separate();
         settle();
-        assertNotNull(submitted.response);
-        assertEquals(List.of(8L), group.process(4).machine.log());
+        assertNull(submitted.response);
+        assertInstanceOf(StateLostException.class, submitted.failure);
+        assertNotNull(submit(4, 9).response);
+        assertEquals(List.of(9L), group.process(4).machine.log());
     }
 
     /** The leader's engine crashes after each step of a commit. Node 3 has not seen the command. */
@@ -281,6 +285,25 @@ class ReplicaPartitionTest {
         group.process(3).recover(null);
         assertTrue(indexOf(submit(3, 11)) > lastIndex);
         assertEquals(List.of(7L, 11L), group.process(3).machine.log());
+    }
+
+    /** Only node 3 has its command, at an index that the others then use for another. */
+    @Test
+    void shouldNotAcknowledgeASurvivorsCommandWithAnIndexOfTheLostState() {
+        start(3, 1);
+        final SubmittedCommand stranded = group.process(3).submit(RecordingStateMachine.bytes(8));
+        group.runAlone(group.process(3));
+        group.partitionAtOnce(partitions(3));
+        assertNotNull(submit(1, 9).response);
+        assertEquals(List.of(7L, 9L), group.process(1).machine.log());
+        restart(1);
+        restart(2);
+        group.process(3).recover(null);
+        separate();
+        assertNotNull(submit(3, 10).response);
+        assertEquals(List.of(7L, 8L, 10L), group.process(3).machine.log());
+        assertNull(stranded.response);
+        assertInstanceOf(StateLostException.class, stranded.failure);
     }
 
     private static long indexOf(final SubmittedCommand applied) {
