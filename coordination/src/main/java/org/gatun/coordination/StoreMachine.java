@@ -35,6 +35,8 @@ final class StoreMachine implements StateMachine {
     /** The first character of the keys of sessions and locks, which applications cannot name. */
     static final String RESERVED = "\0";
 
+    private static final Reply NO_SESSION = Reply.failure(Status.SESSION_ENDED, "the session has ended");
+
     private static final int SNAPSHOT_FORMAT = 2;
 
     private final NavigableMap<String, Entry> entries = new ConcurrentSkipListMap<>();
@@ -65,7 +67,10 @@ final class StoreMachine implements StateMachine {
         final List<String> changedKeys = new ArrayList<>();
         final Reply reply = replies.apply(call, () -> write(index, call.request(), changedKeys));
         wake(changedKeys);
-        return Wire.encode(reply, Reply::write);
+        // A repeated request may have a reply from before a recovery, with a token that the lost state has granted too.
+        final boolean isRevoked = call.request().op() == Op.ENQUEUE
+                && !entries.containsKey(call.request().session());
+        return Wire.encode(isRevoked ? NO_SESSION : reply, Reply::write);
     }
 
     /** Ends all sessions, because the lost commands may have acquired or released locks. */
@@ -81,7 +86,7 @@ final class StoreMachine implements StateMachine {
     private Reply write(final long index, final Request request, final List<String> changedKeys) {
         final String key = request.key();
         if (!request.session().isEmpty() && !entries.containsKey(request.session())) {
-            return Reply.failure(Status.SESSION_ENDED, "the session has ended");
+            return NO_SESSION;
         }
         if (!request.guard().isEmpty() && !entries.containsKey(request.guard())) {
             return Reply.failure(Status.SESSION_ENDED, "the lock of this write is no longer held");
