@@ -3,6 +3,7 @@ package org.gatun.sim.network;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -52,11 +53,11 @@ public final class FaultyNetwork {
         private long lineFreeNs;
     }
 
-    /** One direction of a node's port on one link, as limited by one fault. */
-    private record Port(Fault fault, int link, int node, boolean outbound) {}
+    /** One direction of a node's port on one link. */
+    private record Port(int link, int node, boolean outbound) {}
 
-    /** When each port will have sent all that it has queued. */
-    private final Map<Port, Long> portFreeNs = new HashMap<>();
+    /** When each port will have sent all that a fault has queued. Hashing a fault would visit all of its paths. */
+    private final IdentityHashMap<Fault, Map<Port, Long>> portFreeNs = new IdentityHashMap<>();
 
     private final Path[][][] paths;
     private final int[] inFlight;
@@ -224,14 +225,15 @@ public final class FaultyNetwork {
      */
     private long enqueue(final Fault fault, final Datagram datagram, final long nowNs) {
         final boolean outbound = fault.culprits().equals(List.of(datagram.from()));
-        final Port port = new Port(fault, datagram.link(), outbound ? datagram.from() : datagram.to(), outbound);
+        final Port port = new Port(datagram.link(), outbound ? datagram.from() : datagram.to(), outbound);
+        final Map<Port, Long> freeNs = portFreeNs.computeIfAbsent(fault, _ -> new HashMap<>());
         final boolean countsBytes = fault.kind() == FaultKind.PORT_BYTE_RATE;
         final long sendNs = countsBytes ? lineNs(fault, HEADERS + datagram.bytes().length) : 1000 * MS / fault.level();
-        final long queuedNs = Math.max(0, portFreeNs.getOrDefault(port, 0L) - nowNs) + sendNs;
+        final long queuedNs = Math.max(0, freeNs.getOrDefault(port, 0L) - nowNs) + sendNs;
         if (queuedNs > (countsBytes ? lineNs(fault, fault.size()) : fault.size() * sendNs)) {
             return -1;
         }
-        portFreeNs.put(port, nowNs + queuedNs);
+        freeNs.put(port, nowNs + queuedNs);
         return queuedNs;
     }
 
