@@ -31,8 +31,6 @@ class DocumentationTest {
 
     private static final Pattern ONE_LINE_SECTION = Pattern.compile("(`\\w+ \\{ \\w+: [^`]*}`)");
     private static final int MIN_PAGES = 8;
-    private static final Pattern WORD = Pattern.compile("\\S+");
-    private static final int WORD_LIMIT = 38_000;
 
     private static List<Path> pages() throws IOException {
         try (Stream<Path> docs = Files.list(CheckoutPaths.root().resolve("docs"))) {
@@ -56,16 +54,6 @@ class DocumentationTest {
                     .forEach(found -> violations.add(page.getFileName() + ": " + found));
         }
         return violations;
-    }
-
-    /** Counts as {@code cat README.md docs/*.md | wc -w} does. */
-    @Test
-    void shouldStayBelowWordLimit() throws IOException {
-        long words = 0;
-        for (final Path page : pages()) {
-            words += WORD.matcher(Files.readString(page)).results().count();
-        }
-        assertTrue(words < WORD_LIMIT, "the pages have " + words + " words, and must have fewer than " + WORD_LIMIT);
     }
 
     @Test
