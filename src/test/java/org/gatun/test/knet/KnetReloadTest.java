@@ -149,6 +149,24 @@ class KnetReloadTest {
         }
     }
 
+    @Test
+    void shouldRefuseNewAddressesWhileAnotherNodeRunsDlm() {
+        try (Cluster cluster = new Cluster(new EngineMix("GG"), SETTINGS, 7).start();
+                CpgRecorderGroup dlm = new CpgRecorderGroup(cluster, "dlm:controld")) {
+            dlm.join(List.of(2));
+            cluster.engines().forEach(node -> node.editConfiguration(text -> text.replace("fd77::1", "fd77::11")));
+            final EngineUnderTest first = cluster.engine(1);
+            assertFalse(first.run("corosync-cfgtool", "-R").isSuccess());
+            awaitLog(cluster, "but DLM runs on node 2");
+            final String preview = first.run(
+                            CheckoutPaths.gatun().toString(),
+                            "check",
+                            first.configuration().toString())
+                    .output();
+            assertTrue(preview.contains("dlm_controld"), preview);
+        }
+    }
+
     /** Asserts that the tool prints the reason of a failed reload, and that the next reload clears it. */
     static void assertReportsReloadError(final EngineUnderTest engine, final String cfgtool) {
         engine.editConfiguration(text -> text.replace("version: 2", "version: 2\nnetmtu: x"));

@@ -1,6 +1,5 @@
 package org.gatun.engine.config;
 
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -8,7 +7,6 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.GatunSettings;
-import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.model.NodeEntry;
@@ -58,12 +56,14 @@ public final class ConfigReload {
     private final List<String> warnings;
     private final List<String> ignored = new ArrayList<>();
     private final EffectiveConfig effective;
+    private final ReloadRules rules;
 
     private ConfigReload(
             final ConfigFile file,
             final EffectiveConfig before,
             final HostResolver host,
             final boolean followsPeers,
+            final ReloadRules.Conditions conditions,
             final int nodeId)
             throws ConfigurationException {
         this.before = before;
@@ -81,6 +81,7 @@ public final class ConfigReload {
                 file.keys(),
                 totem.withLinks(totem.links().stream().map(this::keepSocket).toList()),
                 logging);
+        rules = new ReloadRules(file, before.totem(), effective.totem(), conditions);
     }
 
     /**
@@ -89,48 +90,85 @@ public final class ConfigReload {
      *
      * @param followsPeers whether the engine follows its peers' host names. They then need not resolve, and keep their
      *     current addresses
-     * @param obstacle why the address of a node cannot change now, or an empty string if it can
-     * @throws ConfigurationException if the file is invalid
+     * @throws ConfigurationException if the file is invalid, or the {@link ReloadRules} refuse it
      */
     public static ConfigReload prepare(
             final ConfigFile file,
             final EffectiveConfig before,
             final HostResolver host,
             final boolean followsPeers,
-            final String obstacle)
+            final ReloadRules.Conditions conditions)
             throws ConfigurationException {
+        final ConfigReload theirs = ofRemainingNode(file, before, host, followsPeers, conditions);
+        if (theirs != null) {
+            // Give the same reason as the other nodes, instead of only that this node is missing.
+            theirs.rules.checkCluster();
+        }
         final ConfigReload reload = new ConfigReload(
-                file, before, host, followsPeers, before.totem().localNode().nodeId());
-        reload.checkLinks(before.totem(), reload.effective.totem(), obstacle);
+                file,
+                before,
+                host,
+                followsPeers,
+                conditions,
+                before.totem().localNode().nodeId());
+        reload.rules.checkCluster();
+        reload.rules.checkLocalLinks();
         return reload;
     }
 
     /**
-     * Returns the ids in a file's nodelist if the file removes this node: it omits this node, and is valid for another node
-     * of the running configuration. Otherwise the array is empty. Thread-safe; may block as {@link #prepare} does.
-     *
-     * @param loaded the keys of the file, which are not modified
+     * Returns the ids in a file's nodelist if the file removes this node: it omits this node, and another node of the
+     * running configuration accepts it. Otherwise the array is empty. Thread-safe; may block as {@link #prepare} does.
+     * The file is not modified.
      */
     public static int[] successors(
-            final ConfigMap loaded, final EffectiveConfig before, final HostResolver host, final boolean followsPeers) {
-        final int self = before.totem().localNode().nodeId();
-        final int[] known = QuorumSettings.nodePrefixes(loaded).stream()
-                .mapToInt(node -> (int) loaded.getU32(node + "nodeid", 0))
-                .filter(id -> before.totem().node(id) != null)
-                .toArray();
-        if (known.length == 0 || NodeIds.contains(known, self)) {
+            final ConfigFile file,
+            final EffectiveConfig before,
+            final HostResolver host,
+            final boolean followsPeers,
+            final ReloadRules.Conditions conditions) {
+        final ConfigReload theirs = ofRemainingNode(file, before, host, followsPeers, conditions);
+        if (theirs == null) {
             return new int[0];
         }
         try {
-            final ConfigFile file = ConfigFile.of("corosync.conf", loaded.copy());
-            final TotemSettings theirs = new ConfigReload(file, before, host, followsPeers, known[0]).effective.totem();
-            // An entry without an id may be this node's.
-            return theirs.node(self) != null
-                    ? new int[0]
-                    : theirs.nodes().stream().mapToInt(NodeEntry::nodeId).toArray();
+            theirs.rules.checkCluster();
+            return theirs.effective.totem().nodes().stream()
+                    .mapToInt(NodeEntry::nodeId)
+                    .toArray();
         } catch (final ConfigurationException e) {
             return new int[0];
         }
+    }
+
+    /** Reads a copy of the file as another node would. Returns {@code null} if it lists this node, or is invalid. */
+    private static ConfigReload ofRemainingNode(
+            final ConfigFile file,
+            final EffectiveConfig before,
+            final HostResolver host,
+            final boolean followsPeers,
+            final ReloadRules.Conditions conditions) {
+        final int self = before.totem().localNode().nodeId();
+        final int[] known = QuorumSettings.nodePrefixes(file.keys()).stream()
+                .mapToInt(node -> (int) file.keys().getU32(node + "nodeid", 0))
+                .filter(id -> before.totem().node(id) != null)
+                .toArray();
+        if (known.length == 0 || NodeIds.contains(known, self)) {
+            return null;
+        }
+        try {
+            final ConfigFile copy = ConfigFile.of("corosync.conf", file.keys().copy());
+            final ConfigReload theirs = new ConfigReload(copy, before, host, followsPeers, conditions, known[0]);
+            // An entry without an id may be this node's.
+            return theirs.effective.totem().node(self) == null ? theirs : null;
+        } catch (final ConfigurationException e) {
+            return null;
+        }
+    }
+
+    /** Returns the rules that have accepted the file. They also predict which members it excludes. */
+    public ReloadRules rules() {
+        return rules;
     }
 
     /** Returns the changed keys that are ignored because they cannot change at run time. The caller should log each. */
@@ -199,45 +237,6 @@ public final class ConfigReload {
             file.keys().delete(key);
         } else {
             file.keys().put(key, old);
-        }
-    }
-
-    /** Rejects link changes that take one reload to remove the link and another to add it back. */
-    private void checkLinks(final TotemSettings running, final TotemSettings after, final String obstacle)
-            throws ConfigurationException {
-        final List<String> problems = new ArrayList<>();
-        for (final LinkSettings old : running.links()) {
-            for (final LinkSettings link : after.links()) {
-                if (link.link() == old.link() && link.knetSctp() != old.knetSctp()) {
-                    problems.add("New config has different knet transport for link " + old.link() + '.');
-                }
-            }
-        }
-        for (final NodeEntry old : running.nodes()) {
-            compareAddresses(old, Objects.requireNonNullElse(after.node(old.nodeId()), old), obstacle, problems);
-        }
-        if (after.links().stream().noneMatch(link -> link.bindAddress() != null)) {
-            problems.add("New config has no address for this node.");
-        }
-        if (!problems.isEmpty()) {
-            final String others = problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more)";
-            throw new ConfigurationException(problems.getFirst() + others
-                    + " Nothing was changed. Remove the link with one reload and add it again with a second one,"
-                    + " while another link carries the ring");
-        }
-    }
-
-    private void compareAddresses(
-            final NodeEntry running, final NodeEntry after, final String obstacle, final List<String> problems) {
-        for (int link = 0; link < running.addresses().size(); link++) {
-            final InetAddress old = running.addresses().get(link);
-            final InetAddress now = after.addresses().get(link);
-            if (old != null && now != null && !old.equals(now) && !obstacle.isEmpty()) {
-                final String key = after.addressKey(link);
-                problems.add("New config has different address for link " + link + ": " + file.where(key) + ": " + key
-                        + " would change from " + IpAddressFormatter.of(old) + " to " + IpAddressFormatter.of(now)
-                        + ", but " + obstacle + '.');
-            }
         }
     }
 }

@@ -2,8 +2,11 @@ package org.gatun.engine.runtime;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import org.gatun.engine.config.ReloadRules;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemParameters;
@@ -35,6 +38,7 @@ import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.KeyRotation;
+import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.worker.Agent;
@@ -56,6 +60,7 @@ public final class Engine implements EngineControl {
     private final MembershipHistory history;
 
     private final ServiceManager services;
+    private final CpgService cpg = new CpgService();
     private final StatisticsMap statistics = new StatisticsMap();
     private final LiveConfiguration live;
 
@@ -114,7 +119,8 @@ public final class Engine implements EngineControl {
                 environment.observeEvents(ringLog),
                 options);
         final CmapService cmap = new CmapService(statistics);
-        live = new LiveConfiguration(configuration, process, ring, transport, configurationReader, cmap::setSummary);
+        live = new LiveConfiguration(
+                configuration, process, ring, transport, configurationReader, cmap::setSummary, this::reloadConditions);
 
         services = new ServiceManager(
                 groups,
@@ -128,11 +134,14 @@ public final class Engine implements EngineControl {
         clients.setDispatcher(services.dispatcher());
         final FormationMonitor formation =
                 new FormationMonitor(() -> ringCounters.continuousGather, transport::continuousSendFailures);
-        final CpgService cpg = new CpgService();
         new EngineStatistics(statistics)
                 .register(ringCounters, groups, cpg.deliveryTimes(), transport, formation, cycles);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
         statistics.add("stats.engine.crypto_change_pending", live::cryptoChangePending);
+        statistics.add(
+                "stats.engine.dlm_node",
+                () -> ConfigValue.ofString(Integer.toUnsignedString(cpg.firstNodeIn(ReloadRules.DLM_GROUP))));
+        statistics.add("stats.engine.resolved_names", live::resolvedNames);
         final KnetLinkStatusSource links = transport.knetLinks();
         final Agent transportStatistics = links == null ? nowNs -> 0 : new KnetStatistics(statistics, links);
         services.load(cmap);
@@ -178,6 +187,19 @@ public final class Engine implements EngineControl {
 
     private TotemParameters ringParameters() {
         return ring.parameters();
+    }
+
+    private ReloadRules.Conditions reloadConditions() {
+        final KnetLinkStatusSource links = transport.knetLinks();
+        final Map<Integer, List<Integer>> members = new HashMap<>();
+        for (final int id : ring.members()) {
+            members.put(
+                    id,
+                    ReloadRules.Conditions.links(
+                            link -> links != null && links.statistic(new KnetLink(id, link), "connected") != 0));
+        }
+        return new ReloadRules.Conditions(
+                members, safeDelivery, transport.addressChangeObstacle(), cpg.firstNodeIn(ReloadRules.DLM_GROUP));
     }
 
     /** Adapts the engine to the protocol extensions that a newly installed ring supports. */

@@ -7,14 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.gatun.engine.config.ConfigReload;
 import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.MisspelledKey;
+import org.gatun.engine.config.ReloadRules;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.EffectiveConfig;
+import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TotemTunables;
@@ -25,6 +29,7 @@ import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.runtime.loop.PeriodicAgent;
 import org.gatun.engine.service.EngineControl;
+import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLink;
@@ -60,6 +65,7 @@ final class LiveConfiguration {
     private final BlockingTaskExecutor reader;
     private final ConfigFileMonitor fileMonitor;
     private final Consumer<ConfigSummary> summaries;
+    private final Supplier<ReloadRules.Conditions> conditions;
     /** The callbacks of pending reloads, starting with the one in progress. */
     private final ArrayDeque<Consumer<EngineControl.Reload>> waiting = new ArrayDeque<>();
 
@@ -94,7 +100,8 @@ final class LiveConfiguration {
             final SingleRing ring,
             final RingTransport transport,
             final BlockingTaskExecutor reader,
-            final Consumer<ConfigSummary> summaries) {
+            final Consumer<ConfigSummary> summaries,
+            final Supplier<ReloadRules.Conditions> conditions) {
         this.configuration = configuration;
         this.process = process;
         this.keys = configuration.keys();
@@ -102,6 +109,7 @@ final class LiveConfiguration {
         this.transport = transport;
         this.reader = reader;
         this.summaries = summaries;
+        this.conditions = conditions;
         this.fileMonitor = new ConfigFileMonitor(configuration.loaded(), reader, this::publishSummary);
         this.effective = new EffectiveConfig(keys.copy(), configuration.totem());
         if (totem().knet() != null) {
@@ -162,6 +170,20 @@ final class LiveConfiguration {
         return true;
     }
 
+    /** Returns {@code name=address} for the host names in the nodelist, separated by spaces. */
+    ConfigValue resolvedNames() {
+        final List<String> pairs = new ArrayList<>();
+        for (final NodeEntry node : totem().nodes()) {
+            for (int link = 0; link < node.addresses().size(); link++) {
+                final InetAddress address = node.addresses().get(link);
+                if (address != null && node.hasHostName(link)) {
+                    pairs.add(node.ringAddresses().get(link) + '=' + IpAddressFormatter.of(address));
+                }
+            }
+        }
+        return ConfigValue.ofString(StatisticsMap.join(pairs.stream()));
+    }
+
     int tokenTimeoutMs() {
         return totem().parameters().token();
     }
@@ -205,16 +227,16 @@ final class LiveConfiguration {
     private void readFile() {
         reloadChecks = 0;
         final EffectiveConfig before = effective;
-        final String obstacle = transport.addressChangeObstacle();
+        final ReloadRules.Conditions atStart = conditions.get();
         reader.execute(() -> {
             int[] remaining = {};
             try {
                 final ConfigFile file = configuration.source().read();
                 final ConfigMap loaded = file.keys().copy();
                 MisspelledKey.logAll(file);
-                remaining = ConfigReload.successors(loaded, before, process.resolver(), process.followsPeers());
+                remaining = ConfigReload.successors(file, before, process.resolver(), process.followsPeers(), atStart);
                 final ConfigReload fresh =
-                        ConfigReload.prepare(file, before, process.resolver(), process.followsPeers(), obstacle);
+                        ConfigReload.prepare(file, before, process.resolver(), process.followsPeers(), atStart);
                 final KeyRotation keyRotation = transport.keyRotation();
                 if (keyRotation != null) {
                     keyRotation.prepare(fresh.effective().totem().knet().crypto());
@@ -223,7 +245,14 @@ final class LiveConfiguration {
                         ? 0
                         : fresh.effective().totem().knet().crypto().id();
                 final boolean canLog = canLog(fresh);
-                return () -> commitReload(fresh, loaded, cryptoId, canLog);
+                return () -> {
+                    if (atStart.dlmNode() == 0 && conditions.get().dlmNode() != 0) {
+                        // DLM has started meanwhile, with the old addresses.
+                        readFile();
+                    } else {
+                        commitReload(fresh, loaded, cryptoId, canLog);
+                    }
+                };
             } catch (final ConfigurationException e) {
                 final int[] nodeIds = remaining;
                 return () -> {

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.EffectiveConfig;
@@ -34,6 +36,9 @@ class ConfigReloadTest {
     private final FakeHostResolver host = new FakeHostResolver("host", "127.0.0.1");
     private final List<String> events = new ArrayList<>();
     private String obstacle = RingTransport.FIXED_ADDRESSES;
+    private Map<Integer, List<Integer>> members = Map.of();
+    private boolean isGatunOnly = true;
+    private int dlmNode;
     private Path path;
     private ConfigMap live;
     private EffectiveConfig effective;
@@ -61,7 +66,32 @@ class ConfigReloadTest {
     }
 
     private ConfigReload prepare() throws ConfigurationException {
-        return ConfigReload.prepare(ConfigFile.read(path), effective, host, false, obstacle);
+        return ConfigReload.prepare(ConfigFile.read(path), effective, host, false, conditions());
+    }
+
+    private ReloadRules.Conditions conditions() {
+        return new ReloadRules.Conditions(members, isGatunOnly, obstacle, dlmNode);
+    }
+
+    /** Starts a knet ring whose members are reachable on the given links. */
+    private void startRing(final String nodelist, final List<Integer> up, final Integer... ids) throws Exception {
+        start("", nodelist);
+        obstacle = "";
+        members = Arrays.stream(ids).collect(Collectors.toMap(id -> id, id -> up));
+    }
+
+    private static String twoLinks(final int count) {
+        return nodes(count).replaceAll("ring0_addr: 127.0.0.(.)\n", "$0ring1_addr: 127.0.1.$1\n");
+    }
+
+    private void assertRefused(final String nodelist, final String reason) throws Exception {
+        assertEquals("[]", successors("", nodelist));
+        assertTrue(reloadError().contains(reason), this::reloadError);
+    }
+
+    private void assertAccepted(final String nodelist) throws Exception {
+        write("", nodelist);
+        prepare();
     }
 
     private String reloadError() {
@@ -91,7 +121,7 @@ class ConfigReloadTest {
 
     private String successors(final String totem, final String nodelist) throws Exception {
         write(totem, nodelist);
-        return Arrays.toString(ConfigReload.successors(ConfigFile.read(path).keys(), effective, host, false));
+        return Arrays.toString(ConfigReload.successors(ConfigFile.read(path), effective, host, false, conditions()));
     }
 
     @Test
@@ -230,6 +260,49 @@ class ConfigReloadTest {
         assertEquals(
                 "127.0.1.2",
                 prepare().effective().totem().node(2).addresses().getFirst().getHostAddress());
+    }
+
+    @Test
+    void shouldRefuseToChangeAnAddressThatDlmUses() throws Exception {
+        host.withName("two", "127.0.0.2");
+        final String nodelist = twoLinks(3).replace("127.0.0.2", "two");
+        startRing(nodelist, List.of(0, 1), 1, 2, 3);
+        dlmNode = 3;
+        assertAccepted(twoLinks(4));
+        assertAccepted(nodes(2));
+        assertRefused(nodelist.replace("127.0.1.", "127.0.9."), "DLM runs on node 3");
+        final String withoutFirstLink = nodelist.replaceAll("ring0.*\n", "");
+        assertRefused(withoutFirstLink, "from 127.0.0.1 to 127.0.1.1, but DLM");
+        host.withName("two", "127.0.9.2");
+        assertRefused(nodelist, "stop dlm_controld on all nodes");
+        isGatunOnly = false;
+        assertAccepted(withoutFirstLink);
+    }
+
+    @Test
+    void shouldRefuseToGiveARunningHostAnotherNodeId() throws Exception {
+        startRing(nodes(4), List.of(0), 1, 3, 4);
+        final String shifted = nodes(4).replaceFirst("node \\{\nnodeid: 2[^}]*}\n", "")
+                .replace("nodeid: 3", "nodeid: 2")
+                .replace("nodeid: 4", "nodeid: 3");
+        final String moved = shifted.replace("127.0.0.", "127.0.9.");
+        assertRefused(shifted, "assigns n3 to node 2, but it belongs to node 3");
+        assertRefused(moved, "assigns n3 to node 2");
+        assertRefused(shifted.replaceAll("name.*\n", ""), "assigns 127.0.0.3 to node 2");
+        assertRefused(moved.replaceAll("name.*\n", ""), "omits node 4, which is running");
+        assertRefused(nodes(4).replace("nodeid: 4", "nodeid: 7"), "assigns n4 to node 7");
+        assertRefused(nodes(4).replace("nodeid: 1", "nodeid: 7"), "assigns n1 to node 7");
+        assertAccepted(nodes(4).replace("nodeid: 2", "nodeid: 7"));
+        assertAccepted(nodes(4).replace("n3", "renamed"));
+    }
+
+    @Test
+    void shouldRefuseToRemoveTheOnlyWorkingLinkUnlessCCorosyncDoes() throws Exception {
+        startRing(twoLinks(2), List.of(1), 1, 2);
+        assertAccepted(twoLinks(2).replaceAll("ring0.*\n", ""));
+        assertRefused(nodes(2), "removes every link on which node 2 is reachable");
+        isGatunOnly = false;
+        assertEquals(List.of(2), prepare().rules().cutOffMembers());
     }
 
     /** The file is unchanged, but DNS now returns additional addresses. */

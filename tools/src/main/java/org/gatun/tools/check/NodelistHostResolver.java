@@ -26,6 +26,18 @@ record NodelistHostResolver(HostResolver names, Map<String, List<InetAddress>> r
                 names, resolved, keys.getString(prefix + "name", keys.getString(prefix + "ring0_addr", "")));
     }
 
+    /** Returns an instance that prefers the given {@code name=address} pairs, which are separated by spaces. */
+    NodelistHostResolver withResolved(final String pairs) {
+        final Map<String, List<InetAddress>> known = new HashMap<>(resolved);
+        for (final String pair : pairs.split(" ", -1)) {
+            final int equals = pair.lastIndexOf('=');
+            if (equals > 0) {
+                known.put(pair.substring(0, equals), List.of(InetAddress.ofLiteral(pair.substring(equals + 1))));
+            }
+        }
+        return new NodelistHostResolver(names, known, nodeName);
+    }
+
     @Override
     public List<InetAddress> interfaceAddresses() {
         return names.interfaceAddresses();

@@ -1,8 +1,11 @@
 package org.gatun.tools.check;
 
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -10,17 +13,18 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.gatun.engine.config.ConfigReload;
 import org.gatun.engine.config.KeyConsistencyRule;
+import org.gatun.engine.config.ReloadRules;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.EffectiveConfig;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.KnetSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TotemTunables;
-import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.votequorum.QuorumPrediction;
@@ -51,11 +55,12 @@ final class ReloadPreview {
         oldKeys = engine.keys();
         file = ConfigFile.read(path);
         final ConfigFile running = ConfigFile.of("the running engine", engine.keys());
-        before = new TotemConfigReader(running, names.at(running.keys(), oldKeys.getU32(LOCAL_POSITION, 0))).read();
-        final String obstacle = Objects.toString(
-                engine.statistics().get("stats.engine.address_change_obstacle"), RingTransport.FIXED_ADDRESSES);
+        // A name may have had another address when the engine resolved it. C corosync does not publish that.
+        final NodelistHostResolver oldNames =
+                names.withResolved(Objects.toString(engine.statistics().get("stats.engine.resolved_names"), ""));
+        before = new TotemConfigReader(running, oldNames.at(running.keys(), oldKeys.getU32(LOCAL_POSITION, 0))).read();
         reload = ConfigReload.prepare(
-                ConfigFile.read(path), new EffectiveConfig(oldKeys, before), names, false, obstacle);
+                ConfigFile.read(path), new EffectiveConfig(oldKeys, before), names, false, conditions(engine));
         keys = engine.keys();
         reload.commit(keys);
     }
@@ -70,6 +75,7 @@ final class ReloadPreview {
             throws ConfigurationException {
         final ReloadPreview preview = new ReloadPreview(engine, path, names);
         preview.changes();
+        preview.movedNames();
         preview.key();
         // C corosync keeps its old knet ping timers when a reload changes the token timeout. That alone is no change.
         if (!preview.findings.isEmpty()) {
@@ -85,6 +91,20 @@ final class ReloadPreview {
             preview.findings.add(CheckFinding.warning(NodeConfigFiles.KEY, ClusterHealth.KEY_ROTATION_PENDING));
         }
         return preview.findings;
+    }
+
+    private static ReloadRules.Conditions conditions(final EngineState engine) {
+        final Map<Integer, List<Integer>> members = new HashMap<>();
+        for (final int id : engine.members()) {
+            final String prefix = "stats.knet.node" + Integer.toUnsignedString(id) + ".link";
+            members.put(id, ReloadRules.Conditions.links(link -> engine.number(prefix + link + ".connected") != 0));
+        }
+        return new ReloadRules.Conditions(
+                members,
+                EngineState.number(engine.settings().get("runtime.safe_delivery")) != 0,
+                Objects.toString(
+                        engine.statistics().get("stats.engine.address_change_obstacle"), RingTransport.FIXED_ADDRESSES),
+                Integer.parseUnsignedInt(Objects.toString(engine.statistics().get("stats.engine.dlm_node"), "0")));
     }
 
     private void changes() {
@@ -105,6 +125,24 @@ final class ReloadPreview {
                         effect == null
                                 ? CheckFinding.note(name, text)
                                 : CheckFinding.warning(name, text + ": " + effect));
+            }
+        }
+    }
+
+    /** Reports the unchanged host names that now resolve to other addresses. */
+    private void movedNames() {
+        for (final NodeEntry node : reload.effective().totem().nodes()) {
+            final NodeEntry old = Objects.requireNonNullElse(before.node(node.nodeId()), node);
+            for (int link = 0; link < node.addresses().size(); link++) {
+                final String name = node.ringAddresses().get(link);
+                final InetAddress from = old.addresses().get(link);
+                final InetAddress to = node.addresses().get(link);
+                if (name != null && name.equals(old.ringAddresses().get(link)) && !to.equals(from)) {
+                    findings.add(CheckFinding.note(
+                            node.addressKey(link),
+                            IpAddressFormatter.of(from) + " -> " + IpAddressFormatter.of(to) + ", because " + name
+                                    + " now resolves to that address"));
+                }
             }
         }
     }
@@ -191,35 +229,17 @@ final class ReloadPreview {
 
     /** Reports current members that would be cut off. */
     private void members() {
-        final TotemSettings after = reload.effective().totem();
-        for (final int id : engine.members()) {
-            final String name = "node " + Integer.toUnsignedString(id);
-            final NodeEntry node = after.node(id);
-            if (node == null) {
-                findings.add(CheckFinding.error(
-                        name,
-                        "is in the ring but no longer in the file: stop its engine first, or it is excluded like a "
-                                + "failed node"));
-            } else if (after.transport() == TransportKind.KNET
-                    && id != after.localNode().nodeId()
-                    && isCutOff(id, node, after.localNode())) {
-                findings.add(CheckFinding.error(
-                        name, "is unreachable over the remaining links and would be excluded from the ring"));
-            }
+        for (final int id : reload.rules().removedMembers()) {
+            findings.add(CheckFinding.error(
+                    "node " + Integer.toUnsignedString(id),
+                    "is in the ring but no longer in the file: stop its engine first, or it is excluded like a "
+                            + "failed node"));
         }
-    }
-
-    private boolean isCutOff(final int id, final NodeEntry node, final NodeEntry local) {
-        boolean wasReached = false;
-        for (int link = 0; link < node.ringAddresses().size(); link++) {
-            if (engine.number("stats.knet.node" + Integer.toUnsignedString(id) + ".link" + link + ".connected") != 0) {
-                wasReached = true;
-                if (node.isOnLink(link) && local.isOnLink(link)) {
-                    return false;
-                }
-            }
+        for (final int id : reload.rules().cutOffMembers()) {
+            findings.add(CheckFinding.error(
+                    "node " + Integer.toUnsignedString(id),
+                    "is unreachable over the remaining links and would be excluded from the ring"));
         }
-        return wasReached;
     }
 
     private void votes() {

@@ -349,6 +349,29 @@ class ConfigurationCheckTest {
     }
 
     @Test
+    void shouldCompareWithTheAddressesThatTheEngineHasResolved() throws IOException, ConfigurationException {
+        final Path file = write("a", "", nodes(1, 2).replace("10.0.0.2", "own"));
+        final EngineState engine = running(file, 1, 2);
+        engine.statistics().put("stats.engine.address_change_obstacle", CmapValue.ofString(""));
+        engine.statistics().put("stats.engine.resolved_names", CmapValue.ofString("own=10.0.0.2"));
+        assertLinesMatch(List.of("NOTE nodelist.node.1.ring0_addr: 10.0.0.2 -> 127.0.1.1, .*"), reload(engine, file));
+        engine.statistics().put("stats.engine.dlm_node", CmapValue.ofString("2"));
+        assertLinesMatch(List.of("ERROR .* refuse .*, but DLM runs on node 2.*"), reload(engine, file));
+    }
+
+    @Test
+    void shouldPredictTheRefusalsOfAGatunRing() throws IOException, ConfigurationException {
+        final EngineState engine = running(write("a", "", nodes(1, 2)), 1, 2);
+        engine.settings().put("runtime.safe_delivery", CmapValue.ofU8(1));
+        assertLinesMatch(
+                List.of("ERROR .* refuse .* another node id.*"),
+                reload(engine, write("a", "", nodes(1, 2).replace("nodeid: 2", "nodeid: 3"))));
+        assertLinesMatch(
+                List.of("ERROR .* refuse .* every link on which node 2 .*"),
+                reload(engine, write("a", "", nodes(1, 2).replaceAll("ring0.*\n", ""))));
+    }
+
+    @Test
     void shouldWarnOfAnIncompleteKeyRotation() throws ConfigurationException, IOException {
         final Path file = write("a", "", nodes(1, 2));
         final EngineState engine = running(file, 1, 2);

@@ -106,6 +106,12 @@ public final class CpgService extends Service {
                 .map(group -> group.traffic.rate(group.name, context.timers().nowNs()));
     }
 
+    /** Returns a node that has a process in the group, or 0. C programs may include the terminating NUL in the name. */
+    public int firstNodeIn(final String name) {
+        final int nodeId = groups.firstNodeIn(name + '\0');
+        return nodeId != 0 ? nodeId : groups.firstNodeIn(name);
+    }
+
     @Override
     public void ringEnded() {
         notifier.ringEnded();

@@ -1,6 +1,7 @@
 package org.gatun.engine.service.cpg;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,14 @@ final class GroupTable {
     CpgGroup intern(final MessageReader message, final long field) {
         final byte[] bytes = Marshal.getCpgName(message.segment(), message.offsetOf(field));
         return groups.computeIfAbsent(ByteBuffer.wrap(bytes), key -> new CpgGroup(bytes));
+    }
+
+    /** Returns the node of the group's first process, or 0 if it has none. */
+    int firstNodeIn(final String groupName) {
+        final CpgGroup group = groups.get(StandardCharsets.UTF_8.encode(groupName));
+        return group == null || group.processes.isEmpty()
+                ? 0
+                : group.processes.getFirst().nodeId();
     }
 
     static boolean isValidName(final MessageReader message, final long field) {
