@@ -495,6 +495,11 @@ public final class SimCluster {
         return injected(kind) > 0;
     }
 
+    /** See {@link FaultyNetwork#setSubnetLoss}. */
+    public void setSubnetLoss(final int subnet, final int percent) {
+        network.setSubnetLoss(subnet, percent);
+    }
+
     /** See {@link FaultyNetwork#affected}. */
     public long affected(final FaultKind kind) {
         return network.affected(kind);

@@ -59,6 +59,7 @@ public final class FaultyNetwork {
     /** When each port will have sent all that a fault has queued. Hashing a fault would visit all of its paths. */
     private final IdentityHashMap<Fault, Map<Port, Long>> portFreeNs = new IdentityHashMap<>();
 
+    private final Map<Integer, Integer> subnetLoss = new HashMap<>();
     private final Path[][][] paths;
     private final int[] inFlight;
     private final boolean keepsOrder;
@@ -96,6 +97,11 @@ public final class FaultyNetwork {
         transitNs = scriptedNs;
     }
 
+    /** Sets the percentage of the datagrams to a subnet that are lost, on all links. */
+    public void setSubnetLoss(final int subnet, final int percent) {
+        subnetLoss.put(subnet, percent);
+    }
+
     public void impair(final Fault fault) {
         pathsOf(fault).forEach(path -> path.faults.add(fault));
     }
@@ -129,7 +135,8 @@ public final class FaultyNetwork {
     public int send(final Datagram datagram, final long nowNs) {
         final Path path = paths[datagram.link()][datagram.from()][datagram.to()];
         final long baseNs = transitNs.applyAsLong(datagram);
-        if (baseNs == NEVER) {
+        final int lossPercent = subnetLoss.getOrDefault(datagram.toSubnet(), 0);
+        if (baseNs == NEVER || lossPercent > 0 && random.nextInt(PERCENT) < lossPercent) {
             return lose(datagram, nowNs);
         }
         long arrivalNs = nowNs + baseNs;

@@ -25,7 +25,8 @@ import org.gatun.sim.plan.FaultKind;
  * <ul>
  *   <li>No node leaves that the nodelist keeps, and no two rings without a common node are ever quorate at once.
  *   <li>Adding or removing nodes costs no quorum that both nodelists allow.
- *   <li>A move causes no view, and no datagram uses the old subnet afterwards.
+ *   <li>A move causes no view, even if the new subnet loses packets from the start or later. No datagram is sent to
+ *       the old subnet once it has been down for two token timeouts.
  *   <li>A node counts the old votes until it has read its file, for up to the token timeout.
  *   <li>After each reload, all nodes count the configured votes.
  *   <li>Expected votes that are set when a reload has returned stay set, unless a disk is slower than the token timeout.
@@ -38,6 +39,7 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
     private static final int KEPT_MIN = 1;
     private static final int VOTES_MAX = 3;
     private static final int TOKEN_MS = 3000;
+    private static final List<Integer> LOSS_PERCENT = List.of(0, 5, 20, 40, 70, 100);
     /** How long a disk takes. The last two outlast the token timeout, and the exclusion of a node. */
     private static final List<Integer> DISK_MS = List.of(1, 100, 100, 1000, 1000, 4000, 9000);
 
@@ -115,10 +117,20 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
             kept = List.copyOf(nodelist.keySet());
             keepsQuorum = true;
             final long installedNs = cluster.lastInstallNs();
-            cluster.setNodelist(nodelist, cluster.revision().subnet() + 1);
+            final int subnet = cluster.revision().subnet() + 1;
+            final int lossPercent = ClusterPlan.pick(random, LOSS_PERCENT);
+            cluster.setSubnetLoss(subnet, random.nextBoolean() ? lossPercent : 0);
+            cluster.setNodelist(nodelist, subnet);
             cluster.begin(slowDisk.during(cluster.nowMs(), cluster.nowMs() + slowDisk.level()));
             cluster.host(Collections.min(kept)).clients.requestReload();
-            cluster.run(slowDisk.level() + TOKEN_MS);
+            cluster.run(slowDisk.level() + random.nextInt(4 * TOKEN_MS));
+            cluster.setSubnetLoss(subnet, lossPercent);
+            cluster.run(3 * TOKEN_MS);
+            cluster.setSubnetLoss(subnet, 0);
+            // Some links may still be on the old subnet when it goes down.
+            cluster.run(random.nextInt(4 * TOKEN_MS));
+            cluster.setSubnetLoss(subnet - 1, 100);
+            cluster.run(2 * TOKEN_MS);
             final long movedNs = cluster.nowNs();
             awaitVotes(sum(nodelist));
             if (cluster.lastInstallNs() != installedNs || oldSubnetNs > movedNs) {

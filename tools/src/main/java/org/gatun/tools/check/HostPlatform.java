@@ -20,6 +20,7 @@ public record HostPlatform(Path root) {
     /** The log messages whose remedy is a change of corosync.conf. */
     static final Set<String> EDIT_MESSAGES = Set.of(
             "address-change-pending",
+            "address-fallback",
             "address-missing",
             "cipher-unavailable",
             "client-denied",

@@ -35,6 +35,7 @@ import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,7 +45,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class AddressChangeTest {
     private static final long MS = 1_000_000;
-    private static final int SETTLE_MS = 2500;
+    /** Enough for 64 rounds that each wait for a path which does not answer. */
+    private static final int SETTLE_MS = 6000;
+
     private static final int MARK = 20;
     private static final List<String> OLD = subnet("10.0.0.");
     private static final List<String> NEW = subnet("10.0.1.");
@@ -61,6 +64,7 @@ final class AddressChangeTest {
     private final List<Datagram> recorded = new ArrayList<>();
     private Predicate<Datagram> isLost = datagram -> false;
     private Random delays;
+    private int newPathDelayMs;
     private String totem = KnetNode.ENCRYPTED;
     private int messageLength = 100;
     private boolean isSending;
@@ -86,8 +90,6 @@ final class AddressChangeTest {
             run(4000);
         }
         assertSettledAt(file);
-        nodes.forEach(node -> node.assigned.retainAll(Set.of(ip(file.get(node.id - 1)))));
-        run(SETTLE_MS);
         assertUndisturbed();
     }
 
@@ -134,6 +136,93 @@ final class AddressChangeTest {
         reloadAll(NEW);
         assertSettledAt(NEW);
         assertUndisturbed();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 0", "40, 0", "0, 60"})
+    void shouldMoveToAWorseNetworkOnlyWhenTheOldOneIsGone(final int lossPercent, final int delayMs) {
+        totem = "";
+        start();
+        lose("10.0.1.", lossPercent);
+        newPathDelayMs = delayMs;
+        reloadAll(NEW);
+        run(20_000);
+        assertUses(OLD);
+        assertUndisturbed();
+        isLost = isLost.or(datagram -> to(datagram).startsWith("10.0.0."));
+        run(SETTLE_MS);
+        assertUses(NEW);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 0, 500", "0, 100, 500", "40, 0, 1500", "20, 0, 2500"})
+    void shouldFallBackLongAfterAMoveAndReturn(final int lossPercent, final int delayMs, final int withinMs) {
+        totem = "";
+        start();
+        reloadAll(NEW);
+        run(20_000);
+        assertUses(NEW);
+        lose("10.0.1.", lossPercent);
+        newPathDelayMs = delayMs;
+        run(withinMs);
+        assertUses(OLD);
+        assertEquals(6, log.takeIds("address-fallback").size());
+        nodes.forEach(node -> assertFalse(node.knet.pendingAddressChanges().isEmpty()));
+        run(200);
+        startCounting();
+        isLost = datagram -> false;
+        newPathDelayMs = 0;
+        run(2 * SETTLE_MS);
+        assertSettledAt(NEW);
+        assertUndisturbed();
+    }
+
+    @Test
+    void shouldMoveToANetworkThatIsLessLossy() {
+        totem = "";
+        start();
+        lose("10.0.0.", 10);
+        lose("10.0.1.", 2);
+        reloadAll(NEW);
+        run(SETTLE_MS);
+        assertUses(NEW);
+    }
+
+    @Test
+    void shouldTryANetworkThatFailsUnderLoadEverMoreRarely() {
+        totem = "";
+        start();
+        isLost = datagram -> from(datagram).equals("10.0.1.1")
+                && to(datagram).equals("10.0.1.2")
+                && node(1).path(2).startsWith("10.0.1.");
+        reloadAll(NEW);
+        run(50_000);
+        // After 3 s, and then after 4, 8 and 16 s more, plus the tests.
+        assertEquals(
+                4,
+                log.takeIds("address-fallback").stream()
+                        .filter(line -> line.contains("node=2"))
+                        .count());
+    }
+
+    @Test
+    void shouldNeitherFallBackNorReleaseAPathBecauseOfAnOutageOfBoth() {
+        totem = "";
+        start();
+        reloadAll(NEW);
+        lose("10.", 100);
+        run(SETTLE_MS);
+        isLost = datagram -> false;
+        run(SETTLE_MS);
+        assertEquals(List.of(), log.takeIds("address-fallback"));
+        lose("10.0.1.", 100);
+        run(500);
+        assertUses(OLD);
+    }
+
+    private void lose(final String subnet, final int percent) {
+        final Random random = new Random(percent);
+        isLost = isLost.or(datagram -> to(datagram).startsWith(subnet) && random.nextInt(100) < percent);
     }
 
     @Test
@@ -264,15 +353,22 @@ final class AddressChangeTest {
         totem = "";
         start();
         node(1).reload(NEW);
-        echoChallenge();
+        echoChallenges();
         assertEquals("10.0.0.1 10.0.0.3", node(1).path(3));
         nodes.removeLast();
         run(6000);
-        echoChallenge();
+        echoChallenges();
         assertEquals("10.0.1.1 10.0.1.3", node(1).path(3));
     }
 
-    private void echoChallenge() {
+    private void echoChallenges() {
+        for (int round = 0; round < 3; round++) {
+            echoLastChallenge();
+        }
+        run(400);
+    }
+
+    private void echoLastChallenge() {
         run(400);
         final Datagram challenge = recorded.reversed().stream()
                 .filter(datagram -> to(datagram).equals("10.0.1.3"))
@@ -357,11 +453,21 @@ final class AddressChangeTest {
         }
     }
 
+    /** Asserts that the move is complete, and that the other paths are released once their addresses are removed. */
     private void assertSettledAt(final List<String> file) {
+        assertUses(file);
+        for (final Node node : nodes) {
+            assertEquals("", node.knet.pendingAddressChanges());
+            node.assigned.retainAll(Set.of(ip(file.get(node.id - 1))));
+        }
+        run(2500);
+        assertUses(file);
+        nodes.forEach(node -> assertEquals(List.of(ip(file.get(node.id - 1))), node.network.bound));
+    }
+
+    private void assertUses(final List<String> file) {
         for (final Node node : nodes) {
             final String own = file.get(node.id - 1);
-            assertEquals("", node.knet.pendingAddressChanges());
-            assertEquals(List.of(ip(own)), node.network.bound);
             node.peers().forEach(peer -> assertEquals(own + " " + file.get(peer.id - 1), node.path(peer.id)));
         }
     }
@@ -464,8 +570,9 @@ final class AddressChangeTest {
                 recorded.add(datagram);
                 if (assigned.contains(datagram.from().address().getAddress()) && !isLost.test(datagram)) {
                     // The old path is the slowest, so that datagrams are in flight on it after a move.
-                    final int delayMs =
-                            delays != null ? delays.nextInt(20) : to(datagram).startsWith("10.0.0.") ? 20 : 0;
+                    final int delayMs = delays != null
+                            ? delays.nextInt(20)
+                            : to(datagram).startsWith("10.0.0.") ? 20 : newPathDelayMs;
                     flights.add(new Flight(nowMs + 1 + delayMs, recorded.size(), datagram));
                 }
             }

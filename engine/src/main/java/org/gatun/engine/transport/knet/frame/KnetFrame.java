@@ -81,9 +81,9 @@ public final class KnetFrame {
 
     /** The {@link #TIMED} value of a {@code PathMigration}'s ping, and of libknet's pong to it. */
     public static final byte PATH_CHALLENGE = 6;
-    /** The {@link #TIMED} value of the answer from a node that receives on the path, but sends on another. */
+    /** The {@link #TIMED} value of the answer from a node that receives on the path, but has not moved to it. */
     public static final byte PATH_OPEN = 7;
-    /** The {@link #TIMED} value of the answer from a node that also sends on the path. */
+    /** The {@link #TIMED} value of the answer from a node that has configured the path, and sends on it. */
     public static final byte PATH_IN_USE = 8;
 
     public static final int PATH = TIME;

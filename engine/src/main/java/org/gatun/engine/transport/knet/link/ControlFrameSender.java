@@ -99,9 +99,9 @@ public final class ControlFrameSender {
      * Sends a challenge or an answer of a {@link PathMigration}, in knet's format because the peer may have no session. A
      * challenge has the size that data frames will have on the new path before any path MTU discovery.
      */
-    void sendOnPath(final PeerLink link, final PathMigration.Path path, final byte kind, final long nonce) {
+    SendResult sendOnPath(final PeerLink link, final PathMigration.Path path, final byte kind, final long nonce) {
         putPing(link, kind, sequence, 0);
-        KnetFrame.putLong(frame, KnetFrame.PATH, path.outboundId());
+        KnetFrame.putLong(frame, KnetFrame.PATH, path.outboundId);
         KnetFrame.putLong(frame, KnetFrame.NONCE, nonce);
         int length = KnetFrame.PING_LENGTH;
         if (kind == KnetFrame.PATH_CHALLENGE) {
@@ -110,7 +110,7 @@ public final class ControlFrameSender {
         } else {
             KnetFrame.putHeader(frame, KnetFrame.PONG, nodeId);
         }
-        path.socket().port.send(path.endpoint(), datagram.segment(), seal(link, false, length));
+        return path.socket.port.send(path.endpoint, datagram.segment(), seal(link, false, length));
     }
 
     /** Answers a ping in knet's format, although the peer has a session. The ping must not offer session keys. */

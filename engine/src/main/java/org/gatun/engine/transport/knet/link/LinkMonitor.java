@@ -130,7 +130,7 @@ public final class LinkMonitor {
         final LinkHealth.State before = link.health.state();
         link.health.checkTimeout(nowNs);
         onStateChange(link, before);
-        if (link.migration.isPending()) {
+        if (link.migration.isActive()) {
             schedule(link.migration.doWork(control, table, nowNs));
         }
         if (link.unansweredPing != null) {
@@ -299,8 +299,8 @@ public final class LinkMonitor {
     /** Handles a frame of a {@link PathMigration}, from any address. It says nothing about the current path. */
     public void onPathFrame(final KnetPeer peer, final byte[] frame, final UdpEndpoint source, final long now) {
         final PeerLink link = peer.link(frame[KnetFrame.LINK]);
-        if (link != null && link.migration.onFrame(control, frame, source, now)) {
-            table.selectLinks();
+        if (link != null) {
+            link.migration.onFrame(control, frame, source, now);
         }
         nowNs = now;
         schedule(now);
