@@ -38,12 +38,29 @@
  *
  * -DHALF_IS_QUORATE lets half of the nodes report quorum, as two_node and a quorum device do. Uniform delivery then fails,
  * although a node still waits for a majority of holders.
+ *
+ * -DMERGES replaces the recoveries, and checks when nodes that hold events may merge without a ring of their own. The last
+ * DOWN nodes are not in the first ring. Any nodes restart, and any nodes form a ring, whose synchronisation may be
+ * interrupted. No recovery is aborted. Checked:
+ *   latest    a node passes held events to its clients with quorum only in the first quorate ring after theirs, and only if
+ *             it has delivered every message that any client has got with quorum. What a restart has erased is excused.
+ *   together  no node forms a ring of its own if there has been no later quorate ring, and either its group and the
+ *             restarted members are a quorum, or the other members of the first ring are not
+ *
+ * -DBUG_IGNORE_LATER_RING      a node merges although a newcomer knows of a later quorate ring
+ * -DBUG_IGNORE_DEPARTED        or although the departed members can have delivered messages without it
+ * -DBUG_IGNORE_RIVAL           or although a newcomer has other unconfirmed messages of the same ring
+ * -DBUG_RESTART_NOT_A_CRASH    a restarted member counts as departed
+ * -DNO_EXCUSE                  shows what a restart can lose
  */
 #ifndef N
 #define N 3                 /* at most 5 */
 #endif
 #ifndef MAX
 #define MAX 3               /* at most 7 */
+#endif
+#ifndef DOWN
+#define DOWN 0
 #endif
 
 /* Sets of nodes and sets of sequence numbers are bit masks. Both count from 0. */
@@ -52,7 +69,7 @@
 #define BELOW(i) (BIT(i) - 1)
 #define IS_SUBSET(set, of) (!((set) & ~(of)))
 #define UP_TO_ARU(set) ((set) & ~((set) + 1))
-#define ALL BELOW(N)
+#define ALL BELOW(N - DOWN) /* the members of the first ring */
 #define SIZE(set) (HAS(set, 0) + HAS(set, 1) + HAS(set, 2) + HAS(set, 3) + HAS(set, 4))
 #define IS_MAJORITY(count) (2 * (count) > N)
 #ifdef HALF_IS_QUORATE
@@ -225,12 +242,102 @@ inline choose(set, nodes) {
     if :: HAS(nodes, 4) -> set = set | 16 :: skip fi
 }
 
+#ifdef MERGES
+byte knowFirst = ALL;       /* the nodes that know that the first ring was quorate */
+byte knowLater;             /* the nodes that know of a later quorate ring */
+byte held[N];               /* all messages that a node has delivered, while it holds events */
+byte survivors[N];          /* its group at the end of the first ring */
+byte departed[N];           /* the other members, except those that it has seen restarted */
+bool hasLaterRing;          /* observer: there has been a later quorate ring */
+bool isRingErased;          /* observer: a member of such a ring has restarted */
+byte erased;                /* observer: the messages that a node had when it restarted */
+byte had[N];                /* observer: the frames that a node has had */
+hidden byte rivals, leavers, latest, together;
+
+inline release(i) { held[i] = 0; survivors[i] = 0; departed[i] = 0 }
+
+inline restart(i) {
+#ifndef NO_EXCUSE
+    erased = erased | (had[i] | frames[i]) & messages; isRingErased = isRingErased || HAS(knowLater, i);
+#endif
+    release(i); frames[i] = 0; had[i] = 0;
+    remaining = remaining & ~BIT(i); knowFirst = knowFirst & ~BIT(i); knowLater = knowLater & ~BIT(i)
+}
+
+#ifdef BUG_IGNORE_LATER_RING
+#define KNOWS_LATER_RING false
+#else
+#define KNOWS_LATER_RING (installers & knowLater)
+#endif
+#ifdef BUG_IGNORE_DEPARTED
+#define MAY_LACK_MESSAGES(i) false
+#else
+#define MAY_LACK_MESSAGES(i) IS_MAJORITY(SIZE(departed[i]))
+#endif
+#ifdef BUG_IGNORE_RIVAL
+#define HAS_RIVAL(i) false
+#else
+#define HAS_RIVAL(i) (!HAS(group, i) && (rivals & ~survivors[i]))
+#endif
+
+/* The installers form a ring. Those of them that come from the first ring are its transitional members. */
+inline merge(isSynchronised) {
+    group = installers & remaining;
+    unite();
+    rivals = group; leavers = 0;
+    for (n : 0 .. N - 1) {
+        if
+        :: HAS(group, n) ->
+            result = UP_TO_ARU(united);
+            for (s : 0 .. MAX - 1) { result = result | (HAS(group, sender[s]) || MAY_FOLLOW_GAP(s) -> united & BIT(s) : 0) }
+            result = result & messages; had[n] = united & messages; frames[n] = 0;
+            if
+            :: HOLDS_EVENTS -> held[n] = result; survivors[n] = group; departed[n] = ALL & ~group
+            :: else -> completed = completed | (IS_MAJORITY(SIZE(group)) -> result : 0)
+            fi
+        :: else -> rivals = rivals | (held[n] -> installers & BIT(n) : 0)
+        fi
+    }
+    remaining = remaining & ~group;
+    for (n : 0 .. N - 1) {
+        if
+        :: HAS(installers, n) && held[n] && !IS_SUBSET(installers, survivors[n]) ->
+#ifndef BUG_RESTART_NOT_A_CRASH
+            departed[n] = departed[n] & ~(installers & ~knowFirst & ~knowLater);
+#endif
+            if :: KNOWS_LATER_RING || MAY_LACK_MESSAGES(n) || HAS_RIVAL(n) -> leavers = leavers | BIT(n); release(n) :: else fi
+        :: else
+        fi
+    }
+    together = !(leavers & group) || hasLaterRing ||
+        !IS_MAJORITY(SIZE(group | installers & ALL & ~knowFirst)) && IS_MAJORITY(SIZE(ALL & ~group));
+    assert(together);
+    if
+    :: isSynchronised && !leavers ->
+        if
+        :: IS_MAJORITY(SIZE(installers)) ->
+            for (n : 0 .. N - 1) { completed = completed | (HAS(installers, n) -> held[n] : 0) }
+            for (n : 0 .. N - 1) {
+                latest = !HAS(installers, n) || !held[n] || isRingErased ||
+                    !hasLaterRing && IS_SUBSET(completed, held[n] | erased);
+                assert(latest)
+            }
+            hasLaterRing = true; knowLater = knowLater | installers
+        :: else
+        fi;
+        for (n : 0 .. N - 1) { if :: HAS(installers, n) -> release(n) :: else fi }
+    :: else
+    fi;
+    group = 0; installers = 0; result = 0
+}
+#endif
+
 active proctype Adversary() {
     do
     :: atomic { seq < MAX ->
         select (node : 0 .. N - 1);
         if
-        :: HAS(distinct, node) ->
+        :: HAS(distinct & ALL, node) ->
             d_step { deliverable(node); group = BIT(node) };
             do :: result -> result = result >> 1 :: break od;
             messages = messages | BIT(seq);
@@ -243,6 +350,12 @@ active proctype Adversary() {
             for (n : 1 .. N - 1) { group = group | (HAS(group & ~distinct, N - n) -> BIT(N - n - 1) : 0) }
             receive(); seq++; node = 0; group = 0; result = 0;
             distinct = (seq == MAX -> 0 : distinct) } }
+#ifdef MERGES
+    :: atomic { seq == MAX -> select (node : 0 .. N - 1); d_step { restart(node); node = 0 } }
+    :: atomic { seq == MAX ->
+        choose(installers, BELOW(N));
+        if :: d_step { merge(true) } :: d_step { merge(false) } fi }
+#else
     :: atomic { seq == MAX && remaining ->
         choose(group, remaining);
         if
@@ -263,5 +376,6 @@ active proctype Adversary() {
             uniform = uniform && (!HAS(completed, s) || IS_QUORATE(deliveries[s]) && !IS_QUORATE(N - deliveries[s]))
         }
         assert(uniform) }
+#endif
     od
 }

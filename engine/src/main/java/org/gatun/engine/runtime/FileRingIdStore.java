@@ -22,8 +22,7 @@ import org.slf4j.Logger;
 
 /**
  * Persists the ring sequence number in the state directory, in corosync's format ({@code exec/main.c}): the file
- * {@code ringid_NODEID} holds an unsigned 64-bit number in host byte order. Gatun appends the u64 id of its incarnation,
- * which C corosync ignores, and removes with its first write.
+ * {@code ringid_NODEID} holds an unsigned 64-bit number in host byte order.
  *
  * <p>While the engine runs, the file holds a reservation ahead of the ring. A background thread extends it when half is
  * used up or the ring sees a higher number, so the ring never waits for the disk.
@@ -32,7 +31,7 @@ import org.slf4j.Logger;
  * reserved. After a host crash, it starts above those that reached the disk. That is all of them, unless the crash
  * occurs during a write at startup, a write after a large jump, or a write that outlasts half the reservation.
  *
- * <p>The numbers are overwritten in place, which works on a full disk and leaves either the old or the new ones after
+ * <p>The number is overwritten in place, which works on a full disk and leaves either the old or the new one after
  * a crash.
  */
 public final class FileRingIdStore implements RingIdStore {
@@ -41,7 +40,6 @@ public final class FileRingIdStore implements RingIdStore {
     /** How many ring sequence numbers are reserved on disk in advance: enough for 64 membership changes. */
     private static final int RESERVE_AHEAD = 256;
 
-    private static final int FIELDS = 2;
     private static final int RETRY_S = 10;
     private static final long RETRY_NS = RETRY_S * 1_000_000_000L;
 
@@ -49,7 +47,6 @@ public final class FileRingIdStore implements RingIdStore {
 
     private final Path file;
     private final long initial;
-    private final long predecessor;
     private final Thread thread;
     /** The highest sequence number seen. Confined to the ring thread, like {@link #close}. */
     private long highest;
@@ -58,20 +55,18 @@ public final class FileRingIdStore implements RingIdStore {
     /** The ring sequence number that is in the file. Written by the writer thread, except for the initial write. */
     private volatile long written;
 
-    private volatile long incarnation;
     private volatile boolean isClosed;
     private boolean failing;
 
     /** Reads the file and reserves the first numbers of this incarnation. */
     public FileRingIdStore(final Path stateDirectory, final int nodeId) {
         file = stateDirectory.resolve("ringid_" + Integer.toUnsignedString(nodeId));
-        final LongBuffer content = read();
-        initial = content.get(0);
+        initial = read();
         highest = initial;
         target = initial + RESERVE_AHEAD;
         written = initial;
         // The first ring may form immediately, so write synchronously and leave only the fsync to the writer thread.
-        predecessor = write(target, false) ? content.get(1) : 0;
+        write(target, false);
         thread = Thread.ofPlatform().name("ring-id").daemon().start(this::runWriter);
     }
 
@@ -90,15 +85,6 @@ public final class FileRingIdStore implements RingIdStore {
         return sequence <= written;
     }
 
-    /** The constructor has already erased the previous id. The new one is written with a further reservation. */
-    @Override
-    public long replaceIncarnation(final long id) {
-        incarnation = id;
-        target = highest + RESERVE_AHEAD + 1;
-        LockSupport.unpark(thread);
-        return predecessor;
-    }
-
     /**
      * Writes the ring's last number and stops the writer thread, waiting a bounded time. The other nodes have already
      * reserved the following numbers, so none needs a random skip when this node rejoins.
@@ -114,17 +100,13 @@ public final class FileRingIdStore implements RingIdStore {
         }
     }
 
-    /** Returns the sequence number and the incarnation, each 0 if it is missing. */
-    private LongBuffer read() {
+    /** Returns the sequence number, or 0 if it is missing. */
+    private long read() {
         try {
             final byte[] bytes = Files.readAllBytes(file);
-            final LongBuffer content = LongBuffer.allocate(FIELDS);
-            final LongBuffer found =
-                    ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).asLongBuffer();
-            content.put(0, found, 0, Math.min(FIELDS, found.limit()));
-            final long sequence = content.get(0);
+            final long sequence = bytes.length < Long.BYTES ? 0 : ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong();
             if (sequence >= 0 && sequence <= SEQUENCE_MAX) {
-                return content;
+                return sequence;
             }
             LOG.warn(
                     "{} contains an invalid ring sequence number, resetting it to 0: {}",
@@ -135,7 +117,7 @@ public final class FileRingIdStore implements RingIdStore {
         } catch (final IOException e) {
             LOG.error("Can't read {}, resetting the ring sequence number to 0: {}", file, FileErrorFormatter.reason(e));
         }
-        return LongBuffer.allocate(FIELDS);
+        return 0;
     }
 
     private void runWriter() {
@@ -161,10 +143,9 @@ public final class FileRingIdStore implements RingIdStore {
      * @return whether the write succeeded
      */
     private boolean write(final long sequence, final boolean force) {
-        final ByteBuffer bytes = ByteBuffer.allocate(FIELDS * Long.BYTES)
+        final ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES)
                 .order(ByteOrder.nativeOrder())
                 .putLong(sequence)
-                .putLong(incarnation)
                 .flip();
         try (FileChannel channel = FileChannel.open(
                 file,

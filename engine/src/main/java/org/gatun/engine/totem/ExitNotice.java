@@ -64,11 +64,6 @@ public final class ExitNotice {
         return new Hasher().commitmentOf(MemorySegment.ofArray(text.getBytes(StandardCharsets.US_ASCII)), 0);
     }
 
-    /** Returns the id of the incarnation that has published a commitment, or 0 for a commitment of zeros. */
-    public static long incarnationOf(final byte[] commitment) {
-        return ByteBuffer.wrap(commitment).getLong();
-    }
-
     /** Returns true if a datagram has the form of an exit notice. This does not authenticate it. */
     public static boolean matches(final MemorySegment segment, final long offset, final int length) {
         return length == LENGTH

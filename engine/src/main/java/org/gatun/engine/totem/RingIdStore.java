@@ -20,14 +20,4 @@ public interface RingIdStore {
      * @return true if the next incarnation would start above this number even if the engine crashed now
      */
     boolean reserve(long sequence);
-
-    /**
-     * Records the {@linkplain ExitNotice#incarnationOf id} of this incarnation, or 0. Call it once, before the ring
-     * starts: it may block.
-     *
-     * @return the id of the incarnation that ran just before this one, or 0 if that is unknown or was not replaced
-     */
-    default long replaceIncarnation(final long id) {
-        return 0;
-    }
 }

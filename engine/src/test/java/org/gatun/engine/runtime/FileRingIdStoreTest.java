@@ -78,25 +78,6 @@ final class FileRingIdStoreTest {
         assertEquals(1000, new FileRingIdStore(directory, 5).load());
     }
 
-    private long runIncarnation(final long id) {
-        final FileRingIdStore store = new FileRingIdStore(directory, 6);
-        final long predecessor = store.replaceIncarnation(id);
-        store.reserve(store.load() + 1);
-        store.close();
-        return predecessor;
-    }
-
-    @Test
-    void shouldNameOnlyTheIncarnationThatRanLast() throws IOException {
-        assertEquals(0, runIncarnation(11));
-        assertEquals(11, runIncarnation(12));
-        // This one stops before it has written its id.
-        new FileRingIdStore(directory, 6).close();
-        assertEquals(0, runIncarnation(14));
-        // C corosync truncates the file.
-        Files.write(directory.resolve("ringid_6"), new byte[] {0x33, 0, 0, 0, 0, 0, 0, 0});
-        assertEquals(0, runIncarnation(15));
-    }
 
     @Test
     void shouldStartAtZeroWhenFileIsCorrupt() throws IOException {

@@ -9,7 +9,6 @@ import org.gatun.engine.totem.RingIdStore;
 final class SimDisk implements RingIdStore {
     private long stored;
     private long highest;
-    private long incarnation;
     private boolean regressed;
     private boolean full;
 
@@ -19,7 +18,6 @@ final class SimDisk implements RingIdStore {
 
     void forget() {
         stored = 0;
-        incarnation = 0;
     }
 
     /**
@@ -34,13 +32,6 @@ final class SimDisk implements RingIdStore {
     public long load() {
         regressed |= stored < highest;
         return stored;
-    }
-
-    @Override
-    public long replaceIncarnation(final long id) {
-        final long previous = incarnation;
-        incarnation = id;
-        return previous;
     }
 
     @Override

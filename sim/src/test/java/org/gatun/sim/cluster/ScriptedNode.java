@@ -49,8 +49,6 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     public RingSettings settings;
     /** The node whose name and address this host has from its next start. */
     public int identity;
-    /** The incarnation that the ring id file names. */
-    public long storedIncarnation;
     /** The parameters of the last incarnation. */
     public TotemParameters parameters;
 
@@ -281,13 +279,6 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     public boolean multicast(final MemorySegment message, final int length) {
         host.wake();
         return layer.multicast(MessageKind.AGREED, GroupName.SERVICES, message, 0, 0, message, 0, length);
-    }
-
-    @Override
-    public long replaceIncarnation(final long next) {
-        final long previous = storedIncarnation;
-        storedIncarnation = next;
-        return previous;
     }
 
     @Override

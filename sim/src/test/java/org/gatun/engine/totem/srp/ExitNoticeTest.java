@@ -79,9 +79,9 @@ final class ExitNoticeTest {
         return cluster.node(1).views.stream().anyMatch(view -> view.members().size() == 1);
     }
 
-    /** Without its notice, node 2 may have evicted node 1 before it restarted. A C node cannot say whether it has since. */
+    /** A restarted member counts as crashed. A C node cannot report whether it has been quorate since. */
     @ParameterizedTest
-    @CsvSource({"true, false, false", "false, false, true", "true, true, true"})
+    @CsvSource({"true, false, false", "false, false, false", "true, true, true"})
     void shouldKeepTheQuorumWithAMessageThatAnExitedMemberHasNotAcknowledged(
             final boolean hasNotice, final boolean asCorosync, final boolean continuesAlone) {
         try (ScriptedRing cluster = quorateRing(2, new Majority(3, 0))) {
@@ -102,27 +102,25 @@ final class ExitNoticeTest {
         NONE,
         /** Each is quorate alone, as after an administrator has lowered the expected votes. */
         QUORUM,
-        /** They share a ring, whose quorum only one may have reported, as with {@code auto_tie_breaker}. */
         COMMON_RING,
-        QUORUM_AND_RESTART,
-        LOST_RING_ID_FILES
+        /** Only node 3 reports the quorum of their ring, and writes. It then restarts again. */
+        COMMON_WRITE,
+        QUORUM_AND_RESTART
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldKeepTheQuorumOnlyIfTheRestartedMembersCannotHaveHadOne(final Interlude interlude) {
+    void shouldKeepTheQuorumUnlessARestartedMemberKnowsOfALaterOne(final Interlude interlude) {
         try (ScriptedRing cluster = quorateRing(3, new Majority(3, 0))) {
             final List<ScriptedNode> others = List.of(cluster.node(2), cluster.node(3));
             sendAfterCrashes(cluster, 2, 3);
-            cluster.loss = hop -> interlude != Interlude.COMMON_RING || hop.from() == 1 || hop.to().id == 1;
+            final boolean shareRing = interlude == Interlude.COMMON_RING || interlude == Interlude.COMMON_WRITE;
+            cluster.loss = hop -> !shareRing || hop.from() == 1 || hop.to().id == 1;
             for (final ScriptedNode node : others) {
                 notify(cluster, node.exitNotice, 1);
-                if (interlude == Interlude.LOST_RING_ID_FILES) {
-                    node.storedIncarnation = 0;
-                }
                 node.start();
             }
-            final int[] members = interlude == Interlude.COMMON_RING ? new int[] {2, 3} : new int[] {2};
+            final int[] members = shareRing ? new int[] {2, 3} : new int[] {2};
             cluster.runUntil(
                     "their ring", timeoutMs(cluster), all -> all.node(2).operational(members));
             cluster.run(10);
@@ -135,8 +133,15 @@ final class ExitNoticeTest {
                     node.start();
                 }
             }
+            if (interlude == Interlude.COMMON_WRITE) {
+                cluster.node(3).ring.updateQuorumRule(new Majority(3, 0));
+                cluster.node(3).send(1);
+                cluster.run(10);
+                cluster.node(3).kill();
+                cluster.node(3).start();
+            }
             cluster.loss = hop -> false;
-            assertEquals(interlude != Interlude.NONE, continuesAloneBefore(cluster, 1, 2, 3));
+            assertEquals(interlude == Interlude.QUORUM || interlude == Interlude.COMMON_WRITE, continuesAloneBefore(cluster, 1, 2, 3));
         }
     }
 

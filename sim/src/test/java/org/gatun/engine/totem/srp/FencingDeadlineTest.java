@@ -416,10 +416,10 @@ final class FencingDeadlineTest {
         }
     }
 
-    /** Nodes 2 and 3 evict node 1 and crash. They return, and cannot say that they have been quorate. */
+    /** Nodes 2 and 3 evict node 1 and crash. They count as crashed, unless a C node hides that they have restarted. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldDeferAMergeAfterAPauseIfTheEvictorHasRestarted(final boolean asCorosync) {
+    void shouldMergeAtOnceIfAllEvictorsHaveRestarted(final boolean asCorosync) {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {
             sendUnacknowledged(cluster);
             pauseBehindACut(cluster, 1);
@@ -433,14 +433,14 @@ final class FencingDeadlineTest {
             cluster.node(3).start();
             cluster.run(100);
 
-            assertTrue(defersMerge(cluster, new int[] {1, 2, 3}, 1));
+            assertEquals(asCorosync, defersMerge(cluster, new int[] {1, 2, 3}, 1));
         }
     }
 
-    /** Only node 1 has its message, and the next quorum need not include it. No clock decides that. */
+    /** Node 3 alone cannot have delivered anything. No clock decides that. */
     @ParameterizedTest
     @ValueSource(ints = {0, 40, 80})
-    void shouldDeferAMergeWithARestartedNodeAfterAnyPause(final int percentOfTimeout) {
+    void shouldMergeAtOnceWithARestartedNodeAfterAnyPause(final int percentOfTimeout) {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {
             sendUnacknowledged(cluster);
             cluster.node(2).kill();
@@ -449,7 +449,7 @@ final class FencingDeadlineTest {
             cluster.run(timeoutMs(cluster) * percentOfTimeout / 100);
             cluster.node(2).start();
 
-            assertTrue(defersMerge(cluster, new int[] {1, 2}, 1));
+            assertFalse(defersMerge(cluster, new int[] {1, 2}, 1));
         }
     }
 
@@ -470,6 +470,34 @@ final class FencingDeadlineTest {
             node.views.clear();
             node.holdsSynchronisation = false;
             assertEquals(hasSent, defersMerge(cluster, new int[] {1, 2, 3}, 2, 3));
+        }
+    }
+
+    /** The others time out one by one. Two of three may have delivered more before that, but one of two cannot. */
+    @ParameterizedTest
+    @CsvSource({"2, false", "3, true"})
+    void shouldDeferAMergeOnlyIfTheDepartedMembersAreAQuorum(final int nodes, final boolean defers) {
+        try (ScriptedRing cluster = busyRing(nodes, 0, false)) {
+            sendUnacknowledged(cluster);
+            cluster.node(1).pause();
+            cluster.nodes.subList(1, nodes).forEach(node -> node.ring.updateQuorumRule(QuorumRule.NONE));
+            cluster.run(3 * deadlineMs(cluster));
+            assertEquals(defers, defersMerge(cluster, IntStream.rangeClosed(1, nodes).toArray(), 1));
+        }
+    }
+
+    /** Neither node is a quorum, but their clients must not both complete a write that the other lacks. */
+    @Test
+    void shouldYieldToANodeThatComesStraightFromTheSameRing() {
+        try (ScriptedRing cluster = busyRing(2, 0, false)) {
+            final ScriptedNode node = cluster.node(1);
+            node.holdsSynchronisation = true;
+            sendUnacknowledged(cluster);
+            cluster.node(2).pause();
+            cluster.runUntil("a ring of one", deadlineMs(cluster), all -> node.operational(1));
+            node.views.clear();
+            node.holdsSynchronisation = false;
+            assertTrue(defersMerge(cluster, new int[] {1, 2}, 2));
         }
     }
 

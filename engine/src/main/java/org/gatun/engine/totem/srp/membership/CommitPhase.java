@@ -40,10 +40,8 @@ public final class CommitPhase {
     private boolean originatedOrfToken;
     /** The sequence number of the last ring whose quorum this node has reported. */
     private long reportedSeq;
-    /** The same for the last ring that it has reported as quorate. */
+    /** See {@link CommitToken#quorateSeq}. */
     private long quorateSeq;
-    /** See {@link CommitToken#predecessor}. */
-    private long predecessor;
 
     CommitPhase(
             final RingContext ring,
@@ -62,7 +60,6 @@ public final class CommitPhase {
         this.commitBytes = new Frame(ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8));
         final ExitNotice notice = ring.options.exitNotice();
         this.commitment = notice == null ? new byte[ExitNotice.COMMITMENT_LENGTH] : notice.commitment();
-        this.predecessor = ring.store.replaceIncarnation(ExitNotice.incarnationOf(commitment));
     }
 
     void onSynchronised() {
@@ -73,7 +70,7 @@ public final class CommitPhase {
     /** Called for each new rule, because a quorum device may cast its vote after the synchronisation. */
     public void onQuorumRuleChanged() {
         if (ring.quorumRule() != QuorumRule.NONE) {
-            quorateSeq = reportedSeq;
+            quorateSeq = Math.max(quorateSeq, reportedSeq);
         }
     }
 
@@ -125,13 +122,19 @@ public final class CommitPhase {
         }
         token.capabilities &= ring.ownCapabilities;
         System.arraycopy(commitment, 0, token.commitments, mine * commitment.length, commitment.length);
+        quorateSeq = Math.max(quorateSeq, receiveWindow.uniformRingSeq());
         token.quorateSeq[mine] = quorateSeq;
-        // Another member may have been quorate in a common ring, whatever this node has reported.
-        if (quorateSeq != 0 || ring.members().size() > 1) {
-            predecessor = 0;
-        }
-        token.predecessor[mine] = predecessor;
+        token.heldSeq[mine] = recovery.held.ringSeq();
         token.index = mine + 1;
+    }
+
+    /** Learns from the other members of the old ring that it was quorate, before this node recovers their messages. */
+    private void learnOldQuorum() {
+        for (int i = 0; i < token.members.size(); i++) {
+            if (oldRing.isOriginOf(token, i) && token.quorateSeq[i] == oldRing.seq()) {
+                quorateSeq = oldRing.seq();
+            }
+        }
     }
 
     /** Spreads a fallback to C corosync's rules. Its node has stopped probing, and would be excluded as silent. */
@@ -204,6 +207,7 @@ public final class CommitPhase {
                     tokenSource.beginRing();
                     ring.detector.onCommitted(token);
                     deadline.onCommitted(token, nowNs);
+                    learnOldQuorum();
                     recovery.enter(token, nowNs);
                 }
             }

@@ -337,7 +337,6 @@ public final class Membership {
         final int nodeId = detector.takeCommitment(noticeHash);
         if (nodeId != 0 && nodeId != ring.myId && usesLinkState() && detector.onExit(nodeId)) {
             ring.trace.memberExited(nodeId);
-            recovery.onExitNotice(ExitNotice.incarnationOf(noticeHash));
             if (!applyExclusions(GatherReason.MEMBER_EXITED, nowNs)
                     && ring.newMembers().contains(nodeId)) {
                 enterGather(GatherReason.MEMBER_EXITED, nowNs);
@@ -514,7 +513,7 @@ public final class Membership {
 
     /** Called when the services have reported the quorum of the installed ring. */
     public void onSynchronised() {
-        recovery.onSynchronised();
+        recovery.held.onSynchronised();
         if (ring.state() == RingState.OPERATIONAL) {
             deadline.onSynchronised();
             commit.onSynchronised();

@@ -26,6 +26,8 @@ public final class Recovery {
     /** The consecutive visits without the retransmission flag which show that no member has more to retransmit. */
     private static final int QUIET_VISITS = 2;
 
+    final HeldMessages held;
+
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
     private final McastSender sender;
@@ -42,7 +44,9 @@ public final class Recovery {
      */
     private int highDelivered;
 
-    private int capabilities;
+    /** The complete commit token of the ring in recovery. */
+    private CommitToken committed;
+
     private int installSeq;
     private int retransFlgCount;
     private int rotationCounter;
@@ -54,17 +58,6 @@ public final class Recovery {
      * takes two visits because a C representative does not count the flag of its own initial token.
      */
     private int flagVisits;
-    /** Whether the services hold back messages of an earlier ring until they have reported the next quorum. */
-    private boolean areEventsHeld;
-    /**
-     * The members that have been in no quorum without this node since that ring. If they are a quorum, there has been
-     * no other.
-     */
-    private final NodeSet witnesses = new NodeSet();
-    /** The incarnations whose exit notices have arrived. Only the members of a node's last ring get its notice. */
-    private final Set<Long> exited = new HashSet<>();
-    /** The members of the new ring that directly follow one of those incarnations, and have only been alone. */
-    private final NodeSet restarted = new NodeSet();
     /** The ring of the last recovery, if this node aborted it but kept its messages together with a quorum. */
     private RingId keptRing;
 
@@ -73,6 +66,7 @@ public final class Recovery {
         this.receiveWindow = receiveWindow;
         this.sender = sender;
         this.oldRing = ring.oldRing;
+        this.held = new HeldMessages(ring);
     }
 
     void enter(final CommitToken token, final long nowNs) {
@@ -80,7 +74,7 @@ public final class Recovery {
         receiveWindow.beginRecovery();
         sender.beginRecovery(nowNs);
         ring.network.membershipSize(token.members.size());
-        capabilities = token.capabilities;
+        committed = token;
         transMembers.clear();
         for (int i = 0; i < ring.members().size(); i++) {
             final int at = token.members.indexOf(ring.members().get(i));
@@ -94,11 +88,7 @@ public final class Recovery {
         boolean allReceived = true;
         int low = oldRing.highSeq();
         highDelivered = receiveWindow.highDelivered();
-        restarted.clear();
         for (int i = 0; i < token.members.size(); i++) {
-            if (exited.contains(token.predecessor[i])) {
-                restarted.add(token.members.get(i));
-            }
             if (transMembers.contains(token.members.get(i)) && oldRing.isOriginOf(token, i)) {
                 allReceived &= token.received[i] != 0;
                 low = SequenceNumbers.min(low, token.aru[i]);
@@ -132,18 +122,6 @@ public final class Recovery {
 
     private boolean isQuorum(final NodeSet nodes) {
         return ring.quorumRule() != QuorumRule.NONE && ring.keepsQuorum(nodes);
-    }
-
-    /** Records an exit. After a commit, the notice may be that of a newcomer, which may have had a quorum of its own. */
-    void onExitNotice(final long incarnation) {
-        if (sender.isSynchronised() && !oldRing.isSaved()) {
-            exited.add(incarnation);
-        }
-    }
-
-    void onSynchronised() {
-        areEventsHeld = false;
-        exited.clear();
     }
 
     /** Returns the retransmission flag for the representative's first token on the new ring. */
@@ -206,8 +184,7 @@ public final class Recovery {
      *
      * @param leaving the nodes that have sent a leave message
      * @return true if clients must learn of the loss of quorum before they get those messages, and other nodes have joined
-     *     that could make the new ring quorate. This node must then form a ring of its own first. That is not needed if
-     *     the {@link #witnesses} are a quorum.
+     *     that could make the new ring quorate. This node must then form a ring of its own first. See {@link HeldMessages}.
      */
     boolean enterOperational(final NodeSet leaving) {
         check(
@@ -218,14 +195,10 @@ public final class Recovery {
         receiveWindow.acknowledgements.confirm(hasTransitionalQuorum() ? oldRing.highSeq() : highDelivered);
         // The messages that a quorum holds go first. They may end a synchronisation, which would release the events.
         receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
-        if (!areEventsHeld) {
-            witnesses.set(transMembers);
+        if (!hasTransitionalQuorum() && receiveWindow.hasUnconfirmed(transMembers)) {
+            held.hold(transMembers);
         }
-        witnesses.retain(transMembers);
-        witnesses.merge(restarted);
-        areEventsHeld |= !hasTransitionalQuorum() && receiveWindow.hasUnconfirmed(transMembers);
-        final boolean mayBeEvicted = areEventsHeld && !isQuorum(witnesses);
-        if (areEventsHeld) {
+        if (!held.isEmpty()) {
             ring.listener.onUnacknowledgedMessages();
         }
         // Nothing more can be learned about the rest, so it no longer waits in the ring.
@@ -234,7 +207,8 @@ public final class Recovery {
         left.setDifference(ring.members(), transMembers);
         joined.setDifference(ring.newMembers(), transMembers);
         failed.setDifference(left, leaving);
-        ring.install(capabilities);
+        held.onInstall(committed, joined);
+        ring.install(committed.capabilities);
         final RingId id = ring.id();
         ring.listener.onConfigurationChange(true, id, transMembers.toArray(), left.toArray(), new int[0]);
         sender.synchronising();
@@ -245,6 +219,6 @@ public final class Recovery {
         receiveWindow.adoptRecoveryQueue();
         ring.trace.membershipFormed(id, ring.members().toArray(), joined.toArray(), left.toArray(), failed.toArray());
         ring.enter(RingState.OPERATIONAL, null);
-        return mayBeEvicted && joined.size() > 0;
+        return held.areContested() && joined.size() > 0;
     }
 }

@@ -59,6 +59,7 @@ public final class ReceiveWindow {
     private int requestLimit;
 
     private int lastRequested;
+    private long uniformRingSeq;
 
     public ReceiveWindow(final RingContext ring) {
         this.ring = ring;
@@ -118,6 +119,9 @@ public final class ReceiveWindow {
      */
     private void onStored(final int seq, final Frame frame) {
         highSeqReceived = SequenceNumbers.max(highSeqReceived, seq);
+        if (McastMessage.isUniform(frame) && !oldRing.isSaved()) {
+            uniformRingSeq = ring.seq();
+        }
         if (McastMessage.acknowledges(frame) && !oldRing.isSaved() && isNear(McastMessage.senderAru(frame))) {
             acknowledgements.acknowledge(
                     McastMessage.systemFrom(frame), McastMessage.senderAru(frame), McastMessage.senderHeld(frame));
@@ -172,6 +176,11 @@ public final class ReceiveWindow {
     /** Returns the frame with the given sequence number, or null if it is missing or no buffer is available. */
     public Frame frame(final int seq) {
         return ring.state() == RingState.RECOVERY ? recoveryFrames.frame(seq) : regular.get(seq);
+    }
+
+    /** Returns the sequence number of the last ring in which this node stored a uniform message. That ring was quorate. */
+    public long uniformRingSeq() {
+        return uniformRingSeq;
     }
 
     public int aru() {

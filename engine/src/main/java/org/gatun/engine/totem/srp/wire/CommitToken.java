@@ -23,7 +23,7 @@ import org.gatun.engine.totem.ExitNotice;
  *
  * <p>An {@link ExtensionEnvelope} may follow, with the capabilities that all members so far support and then, 16 bytes
  * for each member, the commitment to its {@link ExitNotice} or zeros. Last come the u64 {@link #quorateSeq} and u64
- * {@link #predecessor} of each member, and the u8 {@link #usesLinkState}. A C node forwards the token without the envelope.
+ * {@link #heldSeq} of each member, and the u8 {@link #usesLinkState}. A C node forwards the token without the envelope.
  * On the second rotation all members therefore see the same intersection, which is empty if any of them runs C corosync.
  */
 public final class CommitToken {
@@ -47,10 +47,13 @@ public final class CommitToken {
     public final int[] received = new int[NodeSet.MAX];
     public int capabilities;
     public final byte[] commitments = new byte[ExitNotice.COMMITMENT_LENGTH * NodeSet.MAX];
-    /** For each member, the sequence number of the last ring that it has reported as quorate, or 0. */
+    /**
+     * For each member, the sequence number of its last ring that it knows to have been quorate, or 0. It has reported that
+     * quorum, or has seen that another member has.
+     */
     public final long[] quorateSeq = new long[NodeSet.MAX];
-    /** For each member that has been alone and not quorate since it started, the id of its previous incarnation; otherwise 0. */
-    public final long[] predecessor = new long[NodeSet.MAX];
+    /** For each member, the sequence number of the ring whose last messages it holds back from its clients, or 0. */
+    public final long[] heldSeq = new long[NodeSet.MAX];
     /** Whether all members so far form this ring by link-state rules. The others send no probes. */
     public boolean usesLinkState;
 
@@ -103,7 +106,7 @@ public final class CommitToken {
         capabilities = frame.length() <= last ? 0 : ExtensionEnvelope.capabilities(frame, end);
         for (int i = 0; i < count; i++) {
             quorateSeq[i] = capabilities == 0 ? 0 : frame.getLong(seqs + HISTORY_LENGTH * i);
-            predecessor[i] = capabilities == 0 ? 0 : frame.getLong(seqs + HISTORY_LENGTH * i + Long.BYTES);
+            heldSeq[i] = capabilities == 0 ? 0 : frame.getLong(seqs + HISTORY_LENGTH * i + Long.BYTES);
         }
         usesLinkState = capabilities != 0 && frame.getByte(last) != 0;
         if (capabilities != 0) {
@@ -129,7 +132,7 @@ public final class CommitToken {
         capabilities = 0;
         Arrays.fill(commitments, (byte) 0);
         Arrays.fill(quorateSeq, 0);
-        Arrays.fill(predecessor, 0);
+        Arrays.fill(heldSeq, 0);
         usesLinkState = true;
     }
 
@@ -160,7 +163,7 @@ public final class CommitToken {
         final int seqs = end + commitmentsLength;
         for (int i = 0; i < count; i++) {
             frame.putLong(seqs + HISTORY_LENGTH * i, quorateSeq[i]);
-            frame.putLong(seqs + HISTORY_LENGTH * i + Long.BYTES, predecessor[i]);
+            frame.putLong(seqs + HISTORY_LENGTH * i + Long.BYTES, heldSeq[i]);
         }
         final int last = seqs + HISTORY_LENGTH * count;
         frame.putByte(last, usesLinkState ? 1 : 0);
