@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.gatun.engine.totem.RingId;
 import org.gatun.sim.evs.ProcessId;
 import org.gatun.sim.plan.ClusterPlan;
@@ -18,7 +19,11 @@ import org.gatun.sim.plan.ClusterPlan;
  *
  * <p>It uses only the events of CPG clients. A member of the message's ring has missed it if its client was in the group
  * and has reached a later ring without it. A member that stops before that, or has no client, counts as having delivered
- * it. The rule applies to rings of Gatun nodes without {@code two_node} or a quorum device. Not thread-safe.
+ * it. The rule applies to rings of Gatun nodes without {@code two_node} or a quorum device.
+ *
+ * <p>A node may also <em>carry</em> the last messages of a ring into the next quorate one, if it has never lost its quorum,
+ * no member knows of a quorate ring in between, and it has all that any client has received with quorum. Its clients then
+ * have the latest state. Not thread-safe.
  */
 public final class UniformDeliveryChecker {
     /** The first line of the error for a violation. */
@@ -44,6 +49,9 @@ public final class UniformDeliveryChecker {
         private ProcessId witness;
 
         private long witnessedMs;
+        /** The entry of {@link #previousRings} for the witness, at that time. */
+        private long previousSeq;
+
         private List<ProcessId> group;
         private int tieBreaker;
     }
@@ -52,6 +60,10 @@ public final class UniformDeliveryChecker {
     private final Map<ProcessId, Client> clients = new HashMap<>();
     private final Map<MessageId, Message> messages = new LinkedHashMap<>();
     private final Set<RingId> mixedRings = new HashSet<>();
+    /** By node, the sequence numbers of the rings that its running engine has reported as quorate. */
+    private final Map<Integer, TreeSet<Long>> quorateRings = new HashMap<>();
+    /** For each quorate node, the last earlier quorate ring that a member of its ring knew; 0 after a loss of quorum. */
+    private final Map<Integer, Long> previousRings = new HashMap<>();
 
     public UniformDeliveryChecker(final ClusterPlan plan) {
         this.plan = plan;
@@ -69,6 +81,29 @@ public final class UniformDeliveryChecker {
         if (member.tieBreaker == 0 || margin(nodes) > 0) {
             member.tieBreaker = Collections.min(nodes);
         }
+    }
+
+    /** Records that a node reports the quorum state of a ring. */
+    public void onQuorum(final int node, final RingId ring, final List<Integer> members, final boolean quorate) {
+        if (!quorate) {
+            previousRings.remove(node);
+            return;
+        }
+        quorateRingsOf(node).add(ring.sequence());
+        final long previousSeq = members.stream()
+                .flatMap(member -> quorateRingsOf(member).headSet(ring.sequence()).stream())
+                .reduce(0L, Math::max);
+        previousRings.put(node, previousRings.containsKey(node) ? previousSeq : 0);
+    }
+
+    /** Records that an engine has stopped, and so has forgotten its rings. */
+    public void onStop(final int node) {
+        quorateRings.remove(node);
+        previousRings.remove(node);
+    }
+
+    private TreeSet<Long> quorateRingsOf(final int node) {
+        return quorateRings.computeIfAbsent(node, _ -> new TreeSet<>());
     }
 
     /** Records the members of a client's group. */
@@ -96,6 +131,7 @@ public final class UniformDeliveryChecker {
         if (quorate && message.witness == null) {
             message.witness = client;
             message.witnessedMs = nowMs;
+            message.previousSeq = previousRings.getOrDefault(client.nodeId(), 0L);
             message.group = receiver.group;
             message.tieBreaker = receiver.tieBreaker;
         }
@@ -125,7 +161,8 @@ public final class UniformDeliveryChecker {
             final List<Integer> holders = message.ring.nodes().stream()
                     .filter(node -> !hasMissed(node, message))
                     .toList();
-            if (margin(holders) < (plan.autoTieBreaker && holders.contains(message.tieBreaker) ? 0 : 1)) {
+            if (margin(holders) < (plan.autoTieBreaker && holders.contains(message.tieBreaker) ? 0 : 1)
+                    && !isCarried(message)) {
                 throw new AssertionError("%s%nclient %s receives message %d of %s on a quorate node at %d ms, but only"
                                 .formatted(
                                         VIOLATION,
@@ -139,6 +176,16 @@ public final class UniformDeliveryChecker {
             missed += holders.size() < message.ring.nodes().size() ? 1 : 0;
         }
         return missed;
+    }
+
+    private boolean isCarried(final Message message) {
+        final boolean hasCrash = !message.group.stream().allMatch(member -> isAfter(client(member), message.ring));
+        return message.previousSeq == message.ring.id().sequence()
+                && (hasCrash
+                        || messages.values().stream()
+                                .noneMatch(other -> other.witness != null
+                                        && other.ring.equals(message.ring)
+                                        && hasMissed(message.witness.nodeId(), other)));
     }
 
     private boolean hasMissed(final int node, final Message message) {

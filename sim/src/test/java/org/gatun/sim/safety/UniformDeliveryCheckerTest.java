@@ -67,6 +67,36 @@ final class UniformDeliveryCheckerTest {
         assertLost();
     }
 
+    private void report(final long sequence, final Integer... nodes) {
+        List.of(nodes).forEach(node -> checker.onQuorum(node, new RingId(nodes[0], sequence), List.of(nodes), true));
+    }
+
+    @Test
+    void shouldAcceptAMessageThatIsCarriedIntoTheNextQuorateRing() {
+        report(8, 1, 2, 3, 4);
+        report(12, 1, 2, 3, 4);
+        deliverOnlyOn(1, 4);
+        assertEquals(1, checker.check());
+    }
+
+    @Test
+    void shouldRejectAMessageThatIsCarriedPastAQuorateRing() {
+        report(8, 1, 2, 3, 4);
+        report(10, 1, 2, 3);
+        report(12, 1, 2, 3, 4);
+        deliverOnlyOn(4);
+        assertLost();
+    }
+
+    @Test
+    void shouldRejectDifferentMessagesThatAreCarriedIntoOneRing() {
+        report(8, 1, 2, 3, 4);
+        report(12, 1, 2, 3, 4);
+        checker.onMessage(client(2), client(2), 0, true, 0);
+        deliverOnlyOn(1, 4);
+        assertLost();
+    }
+
     @Test
     void shouldCountVotes() {
         deliverOnlyOn(2, 3, 4);
