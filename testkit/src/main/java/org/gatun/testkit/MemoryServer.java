@@ -327,6 +327,13 @@ final class MemoryServer implements ClientServer {
         }
 
         @Override
+        public boolean hasUnreadEvents() {
+            synchronized (MemoryServer.this) {
+                return !events.isEmpty();
+            }
+        }
+
+        @Override
         public boolean isQueueing() {
             synchronized (MemoryServer.this) {
                 return events.size() >= BACKLOG_EVENTS;

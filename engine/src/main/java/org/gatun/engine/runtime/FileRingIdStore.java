@@ -3,7 +3,6 @@ package org.gatun.engine.runtime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.LongBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -104,7 +103,9 @@ public final class FileRingIdStore implements RingIdStore {
     private long read() {
         try {
             final byte[] bytes = Files.readAllBytes(file);
-            final long sequence = bytes.length < Long.BYTES ? 0 : ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong();
+            final long sequence = bytes.length < Long.BYTES
+                    ? 0
+                    : ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong();
             if (sequence >= 0 && sequence <= SEQUENCE_MAX) {
                 return sequence;
             }

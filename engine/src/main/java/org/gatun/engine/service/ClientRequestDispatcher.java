@@ -1,9 +1,11 @@
 package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.stats.StatisticsMap;
@@ -95,6 +97,16 @@ public final class ClientRequestDispatcher {
             connectionsClosed++;
             context.service.disconnected(session);
         }
+    }
+
+    Set<Integer> pidsWithUnreadQuorum() {
+        final Set<Integer> pids = new HashSet<>();
+        connections.forEach((session, connection) -> {
+            if (services[connection.serviceId].service.reportsQuorum() && session.hasUnreadEvents()) {
+                pids.add(session.pid());
+            }
+        });
+        return pids;
     }
 
     /** Rejects a request or dispatches it to its handler. The bytes must be a copy that the client cannot modify. */

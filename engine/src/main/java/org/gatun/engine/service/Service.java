@@ -64,6 +64,11 @@ public abstract class Service {
     /** Called for each datagram that this service has sent on another member. The content is untrusted. */
     public void onDatagram(final MessageReader datagram, final int nodeId) {}
 
+    /** Returns whether clients learn of the quorum from the events of this service. */
+    public boolean reportsQuorum() {
+        return false;
+    }
+
     /** Called if clients must see no further messages of this node until the quorum of the next ring has been reported. */
     public void holdEvents() {}
 

@@ -78,7 +78,6 @@ final class FileRingIdStoreTest {
         assertEquals(1000, new FileRingIdStore(directory, 5).load());
     }
 
-
     @Test
     void shouldStartAtZeroWhenFileIsCorrupt() throws IOException {
         Files.write(directory.resolve("ringid_3"), new byte[] {1, 2, 3});

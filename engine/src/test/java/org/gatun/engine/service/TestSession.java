@@ -90,6 +90,11 @@ public final class TestSession implements ClientSession {
     }
 
     @Override
+    public boolean hasUnreadEvents() {
+        return !events.isEmpty();
+    }
+
+    @Override
     public void close() {
         closed = true;
     }

@@ -34,6 +34,9 @@ public interface ClientSession {
         return false;
     }
 
+    /** Returns whether the client has not read all events that were sent to it. The client can forge the result. */
+    boolean hasUnreadEvents();
+
     /** Closes the connection. */
     void close();
 }

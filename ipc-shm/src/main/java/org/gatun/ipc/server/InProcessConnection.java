@@ -43,6 +43,11 @@ final class InProcessConnection extends IpcConnection {
     }
 
     @Override
+    boolean hasPendingEvents() {
+        return link.events.available() != 0;
+    }
+
+    @Override
     boolean hasPendingRequests() {
         return link.requests.available() != 0;
     }

@@ -121,6 +121,18 @@ public abstract class IpcConnection implements ClientSession {
         return !overflow.isEmpty();
     }
 
+    @Override
+    public final boolean hasUnreadEvents() {
+        try {
+            final boolean hasUnread = !closed && (isQueueing() || hasPendingEvents());
+            MappedMemoryFaults.throwIfPending();
+            return hasUnread;
+        } catch (final InternalError e) {
+            fault(e);
+            return false;
+        }
+    }
+
     /** Returns the number of events in the overflow queue. */
     public final int queued() {
         return overflow.count();
@@ -501,6 +513,8 @@ public abstract class IpcConnection implements ClientSession {
     abstract boolean serveRequest();
 
     abstract boolean hasPendingRequests();
+
+    abstract boolean hasPendingEvents();
 
     /**
      * Registers the connection's descriptors with epoll, after the handshake response has been sent.

@@ -148,6 +148,11 @@ final class ShmConnection extends IpcConnection {
     }
 
     @Override
+    boolean hasPendingEvents() {
+        return events.available() != 0;
+    }
+
+    @Override
     boolean hasPendingRequests() {
         return requests.available() != 0;
     }

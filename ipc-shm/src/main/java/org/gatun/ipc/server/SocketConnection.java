@@ -95,6 +95,11 @@ final class SocketConnection extends IpcConnection {
     }
 
     @Override
+    boolean hasPendingEvents() {
+        return control.pending(SocketTransportControlFile.EVENTS) > 0;
+    }
+
+    @Override
     boolean hasPendingRequests() {
         return mayHaveRequests;
     }

@@ -12,7 +12,6 @@ import org.gatun.ipc.message.QuorumMessages;
 
 /** A simulated client of the quorum service that uses model 1. */
 final class QuorumClient extends SimSession {
-    private static final int PID = 99;
 
     /** A quorum notification, with the members in ascending order. */
     record Notification(boolean quorate, RingId ring, List<Integer> members) {}
@@ -20,7 +19,7 @@ final class QuorumClient extends SimSession {
     private final Consumer<Notification> listener;
 
     QuorumClient(final SimHost host, final Consumer<Notification> listener) {
-        super(host, QuorumService.ID, PID);
+        super(host, QuorumService.ID);
         this.listener = listener;
     }
 

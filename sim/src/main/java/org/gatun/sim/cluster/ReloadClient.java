@@ -11,13 +11,12 @@ import org.gatun.ipc.message.RequestHeader;
  * other refusal. Not thread-safe.
  */
 final class ReloadClient extends SimSession {
-    private static final int PID = 98;
     private static final long RETRY_NS = 100_000_000L;
 
     private final Runnable whenDone;
 
     ReloadClient(final SimHost host, final Runnable whenDone) {
-        super(host, CfgService.ID, PID);
+        super(host, CfgService.ID);
         this.whenDone = whenDone;
     }
 

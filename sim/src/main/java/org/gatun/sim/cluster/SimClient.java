@@ -25,6 +25,7 @@ final class SimClient extends SimSession {
 
     final ProcessTrace trace;
 
+    private final int pid;
     private final String group;
     private final boolean safe;
     private final MemorySegment request;
@@ -39,7 +40,8 @@ final class SimClient extends SimSession {
      * @param length the maximum message length, in bytes
      */
     SimClient(final SimHost host, final int pid, final String group, final boolean safe, final int length) {
-        super(host, CpgService.ID, pid);
+        super(host, CpgService.ID);
+        this.pid = pid;
         this.safe = safe;
         this.group = group;
         trace = host.cluster.trace().process(new ProcessId(host.id, pid));
@@ -59,7 +61,7 @@ final class SimClient extends SimSession {
                 request,
                 0,
                 group.getBytes(StandardCharsets.US_ASCII),
-                pid(),
+                pid,
                 CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION);
         if (!send(request.asSlice(0, CpgMessages.JOIN_LENGTH))) {
             return false;
@@ -82,7 +84,7 @@ final class SimClient extends SimSession {
         CpgMessages.putMulticastHead(request, 0, size);
         CpgMessages.putGuarantee(request, 0, safe ? CpgMessages.GUARANTEE_SAFE : CpgMessages.GUARANTEE_AGREED);
         final MemorySegment message = request.asSlice(CpgMessages.MULTICAST_DATA, size);
-        message.fill((byte) sent).copyFrom(MemorySegment.ofArray(new int[] {host.id, pid(), sent}));
+        message.fill((byte) sent).copyFrom(MemorySegment.ofArray(new int[] {host.id, pid, sent}));
         trace.accepted(group, sent, hash(message), synchronising);
         sent++;
         send(request.asSlice(0, CpgMessages.MULTICAST_DATA + size));
@@ -97,7 +99,7 @@ final class SimClient extends SimSession {
         disconnected = true;
         if (gracefully) {
             trace.leave(group);
-            CpgMessages.putLeave(request, 0, group.getBytes(StandardCharsets.US_ASCII), pid());
+            CpgMessages.putLeave(request, 0, group.getBytes(StandardCharsets.US_ASCII), pid);
             send(request.asSlice(0, CpgMessages.LEAVE_LENGTH));
         } else {
             trace.end();
@@ -126,7 +128,8 @@ final class SimClient extends SimSession {
         final int[] nodes =
                 ints(event, CpgMessages.TOTEM_COUNT, CpgMessages.TOTEM_NODE_IDS).toArray();
         trace.ringChange(ring, nodes);
-        host.cluster.uniform.onRing(trace.id, ring, Arrays.stream(nodes).boxed().toList());
+        host.clients.read(() -> host.cluster.uniform.onRing(
+                trace.id, ring, Arrays.stream(nodes).boxed().toList()));
     }
 
     private void onView(final MemorySegment event) {
@@ -140,7 +143,7 @@ final class SimClient extends SimSession {
         final List<ProcessId> all =
                 changes(event, 0, members).stream().map(Change::process).toList();
         trace.view(group, host.engine.configuration().ring(), all, leftMembers, joinedMembers);
-        host.cluster.uniform.onView(trace.id, all);
+        host.clients.read(() -> host.cluster.uniform.onView(trace.id, all));
     }
 
     private static List<Change> changes(final MemorySegment event, final int first, final int count) {
@@ -170,7 +173,7 @@ final class SimClient extends SimSession {
             host.cluster.observer.returned(host.nowNs(), host.id);
         }
         trace.deliverToClient(group, from, counter, hash(body));
-        final boolean quorate = host.clients.quorum != null && host.clients.quorum.quorate();
-        host.cluster.uniform.onMessage(trace.id, from, counter, quorate, host.nowNs() / 1_000_000);
+        host.clients.read(() -> host.cluster.uniform.onMessage(
+                trace.id, from, counter, host.clients.believeInQuorum(), host.nowNs() / 1_000_000));
     }
 }

@@ -2,6 +2,7 @@ package org.gatun.sim.cluster;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.gatun.engine.runtime.ClientServer;
 import org.gatun.engine.service.ClientRequestDispatcher;
@@ -48,6 +49,11 @@ public final class SimClients implements ClientServer {
 
     private final int groups;
     private final List<SimClient> members = new ArrayList<>();
+    /** While the clients are late, what they will do on reading their group events; otherwise {@code null}. */
+    private List<Runnable> unread;
+    /** The last quorum notification that the clients have read, or {@code null}. */
+    private QuorumClient.Notification readQuorum;
+
     private boolean throttled;
     private boolean tracksQuorum;
     private int lastPid = 100;
@@ -133,6 +139,35 @@ public final class SimClients implements ClientServer {
     /** Returns how many events these clients have received. */
     public long events() {
         return events;
+    }
+
+    /** Makes the clients late. Only the check of uniform delivery notices that: the traces still record events at once. */
+    void stopReading() {
+        unread = new ArrayList<>();
+    }
+
+    void resumeReading(final boolean isQuorumFirst) {
+        readQuorum = isQuorumFirst ? quorum : readQuorum;
+        unread.forEach(Runnable::run);
+        unread = null;
+        readQuorum = quorum;
+    }
+
+    /** Runs an action when the clients read a group event that has just been sent. */
+    void read(final Runnable action) {
+        if (unread == null) {
+            action.run();
+        } else {
+            unread.add(action);
+        }
+    }
+
+    boolean hasUnreadEvents(final int serviceId) {
+        return unread != null && (serviceId == CpgService.ID ? !unread.isEmpty() : !Objects.equals(readQuorum, quorum));
+    }
+
+    boolean believeInQuorum() {
+        return readQuorum != null && readQuorum.quorate();
     }
 
     /** Makes the clients run soon. */
@@ -229,6 +264,8 @@ public final class SimClients implements ClientServer {
 
     private void onQuorum(final QuorumClient.Notification notice) {
         quorum = notice;
+        readQuorum = unread == null ? notice : readQuorum;
+        host.cluster.uniform.onQuorum(host.id, notice.ring(), notice.members(), notice.quorate());
         final List<Integer> nodes = notice.members();
         host.cluster.observer.quorum(host.nowNs(), host.id, notice.ring().sequence(), nodes, notice.quorate());
         // With two_node, a tie breaker or a device, quorate rings without a common member are possible by design.
@@ -250,6 +287,7 @@ public final class SimClients implements ClientServer {
         }
         device = null;
         quorum = null;
+        readQuorum = null;
         tracksQuorum = false;
         submitted = false;
     }

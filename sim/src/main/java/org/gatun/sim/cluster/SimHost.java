@@ -114,6 +114,7 @@ public final class SimHost implements SimWorld.Host {
             case SLOW_CPU -> datagramNs = fault.level() * 1000L;
             case CLOCK_JUMP -> clock.jump(fault.level() * MS);
             case DISK_FULL -> disk.full(true);
+            case LATE_CLIENT -> clients.stopReading();
             case INTERFACE_CHANGE ->
                 engine.complete(nowNs(), () -> engine.transport.onInterfaceChange(true, engine.nanoTime()));
             case CLIENT_LEAVE, CLIENT_CRASH -> clients.endOne(fault.kind() == FaultKind.CLIENT_LEAVE);
@@ -128,6 +129,7 @@ public final class SimHost implements SimWorld.Host {
             case PAUSE -> pause(false);
             case SLOW_CPU -> datagramNs = 0;
             case DISK_FULL -> disk.full(false);
+            case LATE_CLIENT -> clients.resumeReading(fault.level() == 0);
             case DISK_LOSS -> disk.forget();
             case ENGINE_CHANGE -> kind = isGatun() ? ClusterPlan.Engine.C_STAND_IN : ClusterPlan.Engine.GATUN;
             default -> {}
@@ -141,6 +143,7 @@ public final class SimHost implements SimWorld.Host {
     private void stop(final Fault fault) {
         cluster.trace().process(id).fail();
         onEngineStopped.run();
+        cluster.uniform.onStop(id);
         if (fault.kind().leavesRing()) {
             cover(RingEvent.SHUTDOWN);
             ring().leave();

@@ -14,7 +14,6 @@ import org.gatun.ipc.message.VoteQuorumMessages;
  * polls the engine with the arbiter's decision. It lasts for one incarnation of the engine. Not thread-safe.
  */
 final class SimQdevice extends SimSession {
-    private static final int PID = 97;
     private static final String NAME = "Qdevice";
     /** Half of the default {@code quorum.device.timeout}. */
     private static final long POLL_NS = 5_000_000_000L;
@@ -32,7 +31,7 @@ final class SimQdevice extends SimSession {
     private RingId votedFor;
 
     SimQdevice(final SimHost host) {
-        super(host, VoteQuorumService.ID, PID);
+        super(host, VoteQuorumService.ID);
     }
 
     /** Connects to votequorum, which must accept connections, and registers as the quorum device. */

@@ -15,14 +15,12 @@ abstract class SimSession implements ClientSession {
     final SimHost host;
 
     private final int serviceId;
-    private final int pid;
     private Object attachment;
     private int lastError;
 
-    SimSession(final SimHost host, final int serviceId, final int pid) {
+    SimSession(final SimHost host, final int serviceId) {
         this.host = host;
         this.serviceId = serviceId;
-        this.pid = pid;
     }
 
     /** Returns a new request with its header. */
@@ -87,8 +85,14 @@ abstract class SimSession implements ClientSession {
     }
 
     @Override
+    public final boolean hasUnreadEvents() {
+        return host.clients.hasUnreadEvents(serviceId);
+    }
+
+    /** All connections of a host have the same credentials, because its group members share one quorum connection. */
+    @Override
     public final int pid() {
-        return pid;
+        return host.id;
     }
 
     @Override

@@ -7,7 +7,6 @@ import org.gatun.ipc.message.VoteQuorumMessages;
 
 /** A client that reads or sets the votes of a running engine, as {@code corosync-quorumtool} does. Not thread-safe. */
 public final class VoteClient extends SimSession {
-    private static final int PID = 96;
 
     /** The votes as one node counts them. */
     public record Tally(int expected, int highestExpected, int total, int quorum) {}
@@ -15,7 +14,7 @@ public final class VoteClient extends SimSession {
     private Tally tally;
 
     public VoteClient(final SimHost host) {
-        super(host, VoteQuorumService.ID, PID);
+        super(host, VoteQuorumService.ID);
     }
 
     public Tally tally() {

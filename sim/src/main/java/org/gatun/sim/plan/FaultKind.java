@@ -60,6 +60,8 @@ public enum FaultKind {
     CLIENT_LEAVE,
     /** A client crashes, and a new one replaces it. */
     CLIENT_CRASH,
+    /** The clients read no events. They then read their quorum events first or, with level 1, last. */
+    LATE_CLIENT,
     /** The host crashes without an exit notice, and is restarted when the fault ends. */
     CRASH,
     /** Like {@link #CRASH}, but the stored ring sequence number is lost too. */

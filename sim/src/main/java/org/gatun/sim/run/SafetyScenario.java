@@ -90,6 +90,8 @@ public record SafetyScenario(ClusterPlan plan, List<List<Fault>> episodes) imple
         generators.add(SafetySchedule::generateReplayLoop);
         generators.add(SafetySchedule::generateLossBeforePartition);
         generators.add(SafetySchedule::generateExits);
+        generators.add(SafetySchedule::generateResets);
+        generators.add(SafetySchedule::generateLateClients);
         final SafetyChecker.Settings settings = SafetyRun.describe(plan);
         final List<List<Fault>> episodes = new ArrayList<>();
         for (final Function<SafetySchedule, List<Fault>> generator : generators) {

@@ -262,6 +262,62 @@ final class SafetySchedule {
         return List.copyOf(restarts(shuffledNodes().subList(0, 1 + random.nextInt(plan.nodes() - 1)), 0));
     }
 
+    /**
+     * Returns resets of one to three hosts, which send no exit notice. Usually as many other nodes as the quorum allows are
+     * down for maintenance, and sometimes those return first.
+     */
+    List<Fault> generateResets() {
+        final List<Integer> running = shuffledNodes();
+        final List<Integer> down = random.nextInt(4) > 0 ? removeMinority(running, plan.nodes()) : List.of();
+        final List<Fault> faults = new ArrayList<>();
+        final int resetMs = down.isEmpty() ? 0 : cluster.tokenMs();
+        for (final int node : down) {
+            final int laterMs = random.nextInt(4) == 0 ? random.nextInt(cluster.exclusionMs()) : cluster.settlingMs();
+            faults.add(nodeFault(FaultKind.SHUTDOWN, node, 0, (long) resetMs + laterMs));
+        }
+        final int count = Math.clamp(running.size() - 1, 1, 1 + random.nextInt(3));
+        final int limitMs = random.nextInt(3) == 0 ? cluster.settlingMs() : cluster.tokenMs();
+        for (final int node : running.subList(0, count)) {
+            final long startMs = resetMs + (random.nextBoolean() ? 0L : logUniform(1, limitMs / 2));
+            faults.add(
+                    nodeFault(FaultKind.CRASH, node, startMs, random.nextLong(startMs, (long) resetMs + limitMs) + 1));
+        }
+        return List.copyOf(faults);
+    }
+
+    /**
+     * Returns the freeze of one or two hosts that have just been cut off, until after their eviction. Their clients resume
+     * up to token + consensus later than their engines.
+     */
+    List<Fault> generateLateClients() {
+        final List<Integer> minority = removeMinority(shuffledNodes(), 1 + random.nextInt(2));
+        final List<Fault> faults = new ArrayList<>();
+        final long pauseMs = logUniform(1, cluster.tokenMs() / 2);
+        final long repairMs = (long) cluster.settlingMs() + random.nextInt(cluster.settlingMs());
+        for (final int node : minority.isEmpty() ? List.of(plan.nodes()) : minority) {
+            final long resumeMs = repairMs + logUniform(1, cluster.tokenMs());
+            faults.add(nodeFault(FaultKind.CUT, node, 0, repairMs));
+            faults.add(nodeFault(FaultKind.PAUSE, node, pauseMs, resumeMs));
+            faults.add(Fault.ofNode(FaultKind.LATE_CLIENT, node, random.nextInt(2))
+                    .during(pauseMs, resumeMs + random.nextInt(cluster.exclusionMs())));
+        }
+        return List.copyOf(faults);
+    }
+
+    /** Removes and returns at most {@code limit} nodes from a list of all, so that a majority of the votes remains. */
+    private List<Integer> removeMinority(final List<Integer> nodes, final int limit) {
+        final List<Integer> removed = new ArrayList<>();
+        int margin = plan.votes.stream().mapToInt(Integer::intValue).sum();
+        for (final int node : nodes) {
+            if (removed.size() < limit && margin > 2 * plan.votes.get(node - 1)) {
+                margin -= 2 * plan.votes.get(node - 1);
+                removed.add(node);
+            }
+        }
+        nodes.removeAll(removed);
+        return removed;
+    }
+
     /** Returns up to four changes of one node to the other engine and back. */
     List<Fault> generateEngineChanges() {
         final int node = 1 + random.nextInt(plan.nodes());

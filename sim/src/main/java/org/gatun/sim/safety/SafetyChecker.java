@@ -109,6 +109,7 @@ public final class SafetyChecker {
         if (cluster.allGatun()) {
             checkBystanders();
             checkExits();
+            checkResets();
             if (faults.size() == 1) {
                 checkMostVotes(faults.getFirst());
                 checkProgress(faults.getFirst());
@@ -420,7 +421,13 @@ public final class SafetyChecker {
         for (final Quorum quorum : history.quorums.subList(0, history.quorums.indexOf(lost))) {
             last = quorum.node() == lost.node() && quorum.quorate() ? quorum : last;
         }
-        final long sinceMs = last.timeMs();
+        final List<Integer> members = last.members();
+        // A stop is no cause once the node has rejoined.
+        final long sinceMs = history.views.stream()
+                .filter(view -> view.node() == lost.node() && view.timeMs() <= lost.timeMs())
+                .filter(view -> view.members().containsAll(members))
+                .mapToLong(view -> view.timeMs() - 1)
+                .reduce(last.timeMs(), Math::max);
         return (hasRival(lost) || !isQuorum(lost.members()))
                 && last.members().stream()
                         .filter(node -> !lost.members().contains(node))
@@ -596,6 +603,38 @@ public final class SafetyChecker {
         for (final Quorum quorum : history.quorums) {
             if (!quorum.quorate() && !quorum.members().isEmpty() && quorum.timeMs() < untilMs) {
                 violate(Invariant.HARMLESS_EXIT, "node " + quorum.node() + " loses quorum" + at(quorum.timeMs()));
+            }
+        }
+    }
+
+    /**
+     * If nodes only stop and restart, the others stay together. They also keep their quorum if a majority is running or
+     * returns within a token timeout of the first crash, and no node leaves after that crash. Both hold unless the restarted
+     * nodes become quorate by themselves before they find the others.
+     */
+    private void checkResets() {
+        if (!faults.stream().allMatch(fault -> fault.kind().stopsEngine())
+                || history.quorums.stream()
+                        .anyMatch(quorum -> quorum.quorate() && Collections.disjoint(quorum.members(), alive))) {
+            return;
+        }
+        requireTogether(Invariant.HARMLESS_RESET, alive);
+        final long crashMs = faults.stream()
+                .filter(fault -> !fault.kind().leavesRing())
+                .mapToLong(Fault::startMs)
+                .min()
+                .orElse(history.endMs());
+        final List<Integer> present = nodes.stream()
+                .filter(node -> faults.stream()
+                        .noneMatch(f ->
+                                f.stops(node) && (f.kind().leavesRing() || f.endMs() > crashMs + cluster.tokenMs())))
+                .toList();
+        if (!isMajority(present) || faults.stream().anyMatch(f -> f.kind().leavesRing() && f.startMs() >= crashMs)) {
+            return;
+        }
+        for (final Quorum quorum : history.quorums) {
+            if (!quorum.quorate() && alive.contains(quorum.node())) {
+                violate(Invariant.HARMLESS_RESET, "node " + quorum.node() + " loses quorum" + at(quorum.timeMs()));
             }
         }
     }

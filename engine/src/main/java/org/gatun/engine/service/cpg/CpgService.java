@@ -53,6 +53,7 @@ public final class CpgService extends Service {
     private ServiceContext context;
     private CpgSender sender;
     private CpgDatagrams datagrams;
+    private LateClientBarrier lateClients;
     private BlockingTaskExecutor background;
     private long connectionCount;
 
@@ -66,6 +67,7 @@ public final class CpgService extends Service {
         background = context.control().background("client-files");
         sender = new CpgSender(context, times);
         datagrams = new CpgDatagrams(context, groups);
+        lateClients = new LateClientBarrier(context, gate, notifier.connections);
         final ProcessListSync exchange = new ProcessListSync(context, groups, notifier);
         final CpgDelivery delivery = new CpgDelivery(context, groups, gate, notifier, exchange, times);
         context.onSynchronisation(exchange);
@@ -129,7 +131,7 @@ public final class CpgService extends Service {
 
     @Override
     public void releaseEvents() {
-        gate.open();
+        lateClients.onQuorumReported();
     }
 
     @Override

@@ -60,6 +60,11 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
     }
 
     @Override
+    public boolean reportsQuorum() {
+        return true;
+    }
+
+    @Override
     public void start(final ServiceContext serviceContext) {
         context = serviceContext;
         context.onSynchronisation(this);

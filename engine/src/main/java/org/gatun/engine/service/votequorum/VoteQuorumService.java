@@ -73,6 +73,11 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     }
 
     @Override
+    public boolean reportsQuorum() {
+        return true;
+    }
+
+    @Override
     public void start(final ServiceContext context) {
         this.context = context;
         config = context.config();

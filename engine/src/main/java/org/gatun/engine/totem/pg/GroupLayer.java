@@ -55,6 +55,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     private RingId servicesRingId = RingId.NONE;
     private int maxUnits;
     private int reserved;
+    private boolean isQuorate;
 
     // The commands that wait for applyCommands, because the services may run inside a call of the ring.
     private QuorumRule quorumRule;
@@ -201,6 +202,16 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     }
 
     @Override
+    public long stayAloneIfEvicted() {
+        return !isQuorate && servicesRingId.equals(ring.ringId()) ? ring.stayAloneIfEvicted() : 0;
+    }
+
+    @Override
+    public void resumeMerging() {
+        ring.resumeMerging();
+    }
+
+    @Override
     public void forceGather() {
         ring.forceGather();
     }
@@ -208,6 +219,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     @Override
     public void updateQuorumRule(final QuorumRule rule) {
         quorumRule = rule;
+        isQuorate = rule != QuorumRule.NONE;
     }
 
     /** Returns whether {@link #applyCommands} is due. */

@@ -371,6 +371,17 @@ public final class SingleRing implements TransportListener {
         return membership.deadline.hasExpiredAfterEviction();
     }
 
+    /** See {@link org.gatun.engine.totem.TotemGroupSender#stayAloneIfEvicted}. */
+    public long stayAloneIfEvicted() {
+        ring.setStaysAlone(membership.isAloneAfterEviction());
+        return ring.staysAlone() ? ring.detector.timeoutNs() : 0;
+    }
+
+    /** Ends the effect of {@link #stayAloneIfEvicted}. */
+    public void resumeMerging() {
+        ring.setStaysAlone(false);
+    }
+
     /** Returns whether this node keeps the token until the next burst of its visit is due. */
     public boolean isPacing() {
         return ring.lastToken.state() == TokenState.PACING;

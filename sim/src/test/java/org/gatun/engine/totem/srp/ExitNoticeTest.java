@@ -3,6 +3,7 @@ package org.gatun.engine.totem.srp;
 import static org.gatun.engine.totem.srp.LinkStateTest.ring;
 import static org.gatun.engine.totem.srp.LinkStateTest.timeoutMs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
@@ -79,11 +80,11 @@ final class ExitNoticeTest {
         return cluster.node(1).views.stream().anyMatch(view -> view.members().size() == 1);
     }
 
-    /** A restarted member counts as crashed. A C node cannot report whether it has been quorate since. */
+    /** The other node of two cannot have had a quorum, whichever engine it runs now. */
     @ParameterizedTest
-    @CsvSource({"true, false, false", "false, false, false", "true, true, true"})
+    @CsvSource({"true, false", "false, false", "true, true"})
     void shouldKeepTheQuorumWithAMessageThatAnExitedMemberHasNotAcknowledged(
-            final boolean hasNotice, final boolean asCorosync, final boolean continuesAlone) {
+            final boolean hasNotice, final boolean asCorosync) {
         try (ScriptedRing cluster = quorateRing(2, new Majority(3, 0))) {
             sendAfterCrashes(cluster, 2);
             if (hasNotice) {
@@ -93,7 +94,7 @@ final class ExitNoticeTest {
                 cluster.node(2).capabilities.clear();
             }
             cluster.node(2).start();
-            assertEquals(continuesAlone, continuesAloneBefore(cluster, 1, 2));
+            assertFalse(continuesAloneBefore(cluster, 1, 2));
         }
     }
 
@@ -141,7 +142,9 @@ final class ExitNoticeTest {
                 cluster.node(3).start();
             }
             cluster.loss = hop -> false;
-            assertEquals(interlude == Interlude.QUORUM || interlude == Interlude.COMMON_WRITE, continuesAloneBefore(cluster, 1, 2, 3));
+            assertEquals(
+                    interlude == Interlude.QUORUM || interlude == Interlude.COMMON_WRITE,
+                    continuesAloneBefore(cluster, 1, 2, 3));
         }
     }
 

@@ -416,10 +416,10 @@ final class FencingDeadlineTest {
         }
     }
 
-    /** Nodes 2 and 3 evict node 1 and crash. They count as crashed, unless a C node hides that they have restarted. */
+    /** Nodes 2 and 3 evict node 1 and crash. Node 2 returns, and as a C node cannot report that it has restarted. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldMergeAtOnceIfAllEvictorsHaveRestarted(final boolean asCorosync) {
+    void shouldMergeAtOnceIfTheEvictorHasRestarted(final boolean asCorosync) {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {
             sendUnacknowledged(cluster);
             pauseBehindACut(cluster, 1);
@@ -430,10 +430,9 @@ final class FencingDeadlineTest {
                 cluster.node(2).capabilities.clear();
             }
             cluster.node(2).start();
-            cluster.node(3).start();
             cluster.run(100);
 
-            assertEquals(asCorosync, defersMerge(cluster, new int[] {1, 2, 3}, 1));
+            assertEquals(asCorosync, defersMerge(cluster, new int[] {1, 2}, 1));
         }
     }
 
@@ -482,7 +481,8 @@ final class FencingDeadlineTest {
             cluster.node(1).pause();
             cluster.nodes.subList(1, nodes).forEach(node -> node.ring.updateQuorumRule(QuorumRule.NONE));
             cluster.run(3 * deadlineMs(cluster));
-            assertEquals(defers, defersMerge(cluster, IntStream.rangeClosed(1, nodes).toArray(), 1));
+            assertEquals(
+                    defers, defersMerge(cluster, IntStream.rangeClosed(1, nodes).toArray(), 1));
         }
     }
 

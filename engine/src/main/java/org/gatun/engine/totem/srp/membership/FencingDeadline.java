@@ -191,11 +191,16 @@ public final class FencingDeadline {
     }
 
     /**
-     * Returns true from the moment that the node gives up its quorum until it has reported that. It ignores all other nodes
-     * meanwhile, and so must not announce itself: they would wait for it, while a quorum device waits for their ring.
+     * Returns true from the moment that the node gives up its quorum until it has reported that, and for as long as it
+     * then {@linkplain RingContext#staysAlone stays alone}. It ignores all other nodes meanwhile,
+     * and so must not announce itself: they would wait for it, while a quorum device waits for their ring.
      */
     public boolean hasExpired() {
-        return state == State.EXPIRED;
+        return state == State.EXPIRED || ring.staysAlone();
+    }
+
+    boolean isEvicted() {
+        return isEvicted;
     }
 
     /** Returns true if the deadline {@linkplain #hasExpired has expired} on a node that a quorum has evicted. */

@@ -91,7 +91,8 @@ final class HeldMessages {
                 .mapToInt(Integer::intValue)
                 .filter(nodeId -> !survivors.contains(nodeId))
                 .toArray();
-        return others.length == 0 || ring.parameters().isMajority(ring.parameters().votesOf(others));
+        return others.length == 0
+                || ring.parameters().isMajority(ring.parameters().votesOf(others));
     }
 
     /** Applies rules 1 and 3, and removes the restarted members from {@link #departed}. */

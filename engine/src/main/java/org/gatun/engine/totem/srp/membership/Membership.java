@@ -3,7 +3,6 @@ package org.gatun.engine.totem.srp.membership;
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.FailureDetector;
@@ -509,6 +508,13 @@ public final class Membership {
             ring.trace.mergeDeferred();
             deadline.expire(nowNs);
         }
+    }
+
+    /** Returns whether this node is alone because a quorum may have continued without it, and has not reported that yet. */
+    public boolean isAloneAfterEviction() {
+        return ring.state() == RingState.OPERATIONAL
+                && ring.members().size() == 1
+                && (deadline.isEvicted() || recovery.held.areContested());
     }
 
     /** Called when the services have reported the quorum of the installed ring. */

@@ -3,8 +3,6 @@ package org.gatun.engine.totem.srp.membership;
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import java.util.Arrays;
-import java.util.HashSet;
-import java.util.Set;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;

@@ -1,0 +1,117 @@
+package org.gatun.sim.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.gatun.sim.DisableLoggingExtension;
+import org.gatun.sim.plan.ClusterPlan;
+import org.gatun.sim.plan.Fault;
+import org.gatun.sim.plan.FaultKind;
+import org.gatun.sim.safety.SafetyChecker;
+import org.gatun.sim.safety.SafetyHistory;
+import org.gatun.sim.safety.UniformDeliveryChecker;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests what follows a ring that ends with unconfirmed writes: after host resets, and on an evicted node. */
+@ExtendWith(DisableLoggingExtension.class)
+final class HeldMessagesTest {
+    private static final long MS = 1_000_000;
+    private static final int FAULT_MS = 2000;
+    private static final int RESUME_MS = 30_000;
+
+    /** Plays one episode, in which all nodes write from just before {@link #FAULT_MS}. */
+    private static SimResult play(final ClusterPlan plan, final List<Fault> faults) {
+        return new SafetyScenario(plan, List.of(faults))
+                .runWith(cluster -> cluster.hosts()
+                        .forEach(host -> cluster.at(
+                                cluster.nowNs() + (FAULT_MS - 1) * MS, () -> host.clients.sendBulk(40, 50))));
+    }
+
+    private static SafetyHistory checkedHistory(final SimResult result) {
+        assertNull(result.failure());
+        return result.episodes().getFirst().history();
+    }
+
+    private static Fault fault(
+            final ClusterPlan plan, final FaultKind kind, final int node, final long startMs, final long endMs) {
+        final List<Fault.Path> paths = Fault.paths(plan.nodes(), (from, to) -> from == node || to == node);
+        return new Fault(kind, startMs, endMs, List.of(node), paths, Fault.ALL_LINKS, 0);
+    }
+
+    /** Each letter is a node: healthy, reset, down for maintenance, dead, or starting when the others fail. */
+    @ParameterizedTest
+    @CsvSource({
+        "hr, false",
+        "hr, true",
+        "rh, true",
+        "hrm, false",
+        "rhm, false",
+        "hrr, false",
+        "hhrm, false",
+        "rhhm, true",
+        "hhrr, false",
+        "hrrm, false",
+        "hhrmm, false",
+        "hhrrr, false",
+        "hds, false",
+        "hhdsm, false"
+    })
+    void shouldKeepHealthyNodesTogetherAndQuorate(final String roles, final boolean hasTieBreaker) {
+        final ClusterPlan plan = new ClusterPlan(1, roles.length());
+        plan.autoTieBreaker = hasTieBreaker;
+        final List<Fault> faults = new ArrayList<>();
+        final List<Integer> healthy = new ArrayList<>();
+        for (int node = 1; node <= plan.nodes(); node++) {
+            final int startMs = FAULT_MS + 1000 + 100 * node;
+            switch (roles.charAt(node - 1)) {
+                case 'r' -> faults.add(fault(plan, FaultKind.CRASH, node, FAULT_MS, startMs));
+                case 'd' -> faults.add(fault(plan, FaultKind.CRASH, node, FAULT_MS, RESUME_MS));
+                case 'm' -> faults.add(fault(plan, FaultKind.SHUTDOWN, node, 0, RESUME_MS));
+                case 's' -> faults.add(fault(plan, FaultKind.SHUTDOWN, node, 0, startMs));
+                default -> healthy.add(node);
+            }
+        }
+        final SafetyHistory history = checkedHistory(play(plan, faults));
+        assertTrue(
+                history.quorums.stream()
+                        .filter(report -> healthy.contains(report.node()))
+                        .allMatch(report -> report.quorate() && report.members().containsAll(healthy)),
+                history::toString);
+    }
+
+    /** Returns the faults of a node that is cut off, paused and evicted, and whose clients resume after its engine. */
+    private static List<Fault> lateClient(final ClusterPlan plan, final int lateMs, final boolean readsQuorumFirst) {
+        return List.of(
+                fault(plan, FaultKind.CUT, 2, FAULT_MS, RESUME_MS - 1),
+                fault(plan, FaultKind.PAUSE, 2, FAULT_MS + 300, RESUME_MS),
+                Fault.ofNode(FaultKind.LATE_CLIENT, 2, readsQuorumFirst ? 0 : 1)
+                        .during(FAULT_MS + 300, RESUME_MS + lateMs));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 0, true", "3, 2000, true", "3, 2000, false", "3, 7500, true", "5, 2000, true", "5, 9000, false"})
+    void shouldMergeAsSoonAsALateClientHasReadItsWrites(
+            final int nodes, final int lateMs, final boolean readsQuorumFirst) {
+        final ClusterPlan plan = new ClusterPlan(1, nodes);
+        final SafetyChecker.Settings settings = SafetyRun.describe(plan);
+        final SafetyHistory history = checkedHistory(play(plan, lateClient(plan, lateMs, readsQuorumFirst)));
+        assertTrue(history.quorumAt(2, history.endMs() + settings.tokenMs()).quorate(), history::toString);
+    }
+
+    /** The documented limit: the node does not wait for a hung client for ever, so that client can lose its write. */
+    @Test
+    void shouldMergeWithoutAClientThatIsLaterThanTheTimeouts() {
+        final ClusterPlan plan = new ClusterPlan(1, 3);
+        final SafetyChecker.Settings settings = SafetyRun.describe(plan);
+        final int lateMs = settings.exclusionMs() + settings.tokenMs();
+        assertEquals(
+                UniformDeliveryChecker.VIOLATION,
+                play(plan, lateClient(plan, lateMs, true)).cause());
+    }
+}
