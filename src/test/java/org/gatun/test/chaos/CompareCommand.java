@@ -6,11 +6,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.gatun.test.hosts.TestPrerequisite;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bin/chaos compare}: runs a {@link ChaosComparison} over a range of seeds. */
+/** {@code bin/chaos compare}: runs a {@link ChaosComparison} or a {@link PacemakerComparison} over a range of seeds. */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
@@ -50,6 +51,18 @@ final class CompareCommand implements Callable<Integer> {
     @Option(names = "--verbose", description = "print the measurements of every episode")
     private boolean verbose;
 
+    @Option(
+            names = "--pacemaker",
+            description = "run pacemaker on a C and a Gatun ring, and count what it does to healthy nodes")
+    private boolean pacemaker;
+
+    @Option(
+            names = "--scenarios",
+            paramLabel = "NAME",
+            split = ",",
+            description = "like --pacemaker, with these schedules instead of seeds: ${COMPLETION-CANDIDATES}")
+    private List<PacemakerScenario> scenarios = List.of();
+
     private ChaosComparison total = new ChaosComparison(List.of());
     private int unjudged;
 
@@ -57,6 +70,17 @@ final class CompareCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         TestPrerequisite.require(TestPrerequisite.NFTABLES);
+        if (pacemaker || !scenarios.isEmpty()) {
+            final List<PacemakerPlan> plans = scenarios.isEmpty()
+                    ? LongStream.range(seed, seed + seeds)
+                            .mapToObj(PacemakerPlan::of)
+                            .toList()
+                    : scenarios.stream().map(PacemakerScenario::plan).toList();
+            return new PacemakerComparison(PacemakerRing::run, System.out::print, verbose)
+                            .run(plans, rounds, jobs * ENGINES_PER_JOB)
+                    ? 0
+                    : 1;
+        }
         final Semaphore engines = new Semaphore(jobs * ENGINES_PER_JOB, true);
         // Small rings leave capacity for further configurations.
         try (ExecutorService pool = Executors.newFixedThreadPool(2 * jobs + 1)) {

@@ -77,7 +77,7 @@ record ComparePlan(
     }
 
     /** {@link Random} alone would give similar first values for consecutive seeds. */
-    private static Random random(final long seed) {
+    static Random random(final long seed) {
         return new Random(new SplittableRandom(seed).nextLong());
     }
 
@@ -184,7 +184,7 @@ record ComparePlan(
     }
 
     @SafeVarargs
-    private static <T> T pick(final Random random, final T... choices) {
+    static <T> T pick(final Random random, final T... choices) {
         return choices[random.nextInt(choices.length)];
     }
 

@@ -32,6 +32,21 @@ public record EpisodeHistory(List<View> views, List<Delivery> deliveries, long e
     /** The time for which a node's engine was suspended. */
     record Pause(int node, long fromMs, long toMs) {}
 
+    /** Returns what the probes have recorded since a time on {@link RingProbe#nowMs}. */
+    static EpisodeHistory of(final List<RingProbe> probes, final long startMs, final boolean recovered) {
+        final long endMs = RingProbe.nowMs() - startMs;
+        return new EpisodeHistory(
+                probes.stream()
+                        .flatMap(probe -> probe.viewsSince(startMs).stream())
+                        .sorted(Comparator.comparingLong(View::atMs))
+                        .toList(),
+                probes.stream()
+                        .flatMap(probe -> probe.deliveriesSince(startMs).stream())
+                        .toList(),
+                endMs,
+                recovered);
+    }
+
     /**
      * Returns a history in which a node is down while it is paused, and resumes with the view that it had.
      *

@@ -57,18 +57,7 @@ enum EpisodeMetric {
     LONGEST_STALL {
         @Override
         long measure(final ComparePlan plan, final List<ScheduledFault> faults, final EpisodeHistory history) {
-            long longest = 0;
-            for (final int node : plan.healthy(faults)) {
-                long nextDueMs = 0;
-                for (final Delivery delivery : history.deliveries()) {
-                    if (delivery.node() == node) {
-                        longest = Math.max(longest, delivery.atMs() - delivery.dueMs());
-                        nextDueMs = delivery.dueMs() + RingProbe.INTERVAL_MS;
-                    }
-                }
-                longest = Math.max(longest, history.endMs() - nextDueMs);
-            }
-            return longest;
+            return longestStallMs(history, plan.healthy(faults));
         }
 
         @Override
@@ -128,6 +117,22 @@ enum EpisodeMetric {
     final boolean isWorse(
             final ComparePlan plan, final List<ScheduledFault> faults, final long value, final long reference) {
         return value > reference + tolerance(plan, faults, reference);
+    }
+
+    /** Measures {@link #LONGEST_STALL} on the given nodes. */
+    static long longestStallMs(final EpisodeHistory history, final List<Integer> nodes) {
+        long longest = 0;
+        for (final int node : nodes) {
+            long nextDueMs = 0;
+            for (final Delivery delivery : history.deliveries()) {
+                if (delivery.node() == node) {
+                    longest = Math.max(longest, delivery.atMs() - delivery.dueMs());
+                    nextDueMs = delivery.dueMs() + RingProbe.INTERVAL_MS;
+                }
+            }
+            longest = Math.max(longest, history.endMs() - nextDueMs);
+        }
+        return longest;
     }
 
     /** Measures {@link #QUORUM_OVERLAP}. */

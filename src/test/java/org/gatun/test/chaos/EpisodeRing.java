@@ -3,7 +3,6 @@ package org.gatun.test.chaos;
 import java.nio.file.Path;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -148,7 +147,7 @@ final class EpisodeRing implements FaultRunner.Ring {
         final String origin = directory + " at " + LocalTime.now().truncatedTo(ChronoUnit.MILLIS);
         final long startMs = RingProbe.nowMs();
         final long latenessMs = runner.run(faults, startMs);
-        final EpisodeHistory history = history(startMs, awaitStableRing());
+        final EpisodeHistory history = EpisodeHistory.of(probes, startMs, awaitStableRing());
         return new Outcome(
                 history,
                 origin,
@@ -179,23 +178,9 @@ final class EpisodeRing implements FaultRunner.Ring {
         };
     }
 
-    private EpisodeHistory history(final long startMs, final boolean recovered) {
-        final long endMs = RingProbe.nowMs() - startMs;
-        return new EpisodeHistory(
-                probes.stream()
-                        .flatMap(probe -> probe.viewsSince(startMs).stream())
-                        .sorted(Comparator.comparingLong(View::atMs))
-                        .toList(),
-                probes.stream()
-                        .flatMap(probe -> probe.deliveriesSince(startMs).stream())
-                        .toList(),
-                endMs,
-                recovered);
-    }
-
     private boolean awaitStableRing() {
         final long sinceMs = RingProbe.nowMs();
-        return await(RECOVERY_MS, () -> isStable(sinceMs));
+        return await(RECOVERY_MS, () -> isStable(probes, plan.tokenMs(), sinceMs));
     }
 
     /** Returns false if the time ran out or an engine exited. */
@@ -212,18 +197,18 @@ final class EpisodeRing implements FaultRunner.Ring {
     }
 
     /**
-     * Returns whether all nodes are in one quorate ring that still delivers messages a token timeout after it was
+     * Returns whether the nodes of the probes are in one quorate ring that still delivers messages a token timeout after it was
      * installed and after {@code sinceMs}. By then every timer that a fault has left running has expired.
      */
-    private boolean isStable(final long sinceMs) {
+    static boolean isStable(final List<RingProbe> probes, final int tokenMs, final long sinceMs) {
         final long ring = probes.getFirst().lastView().map(View::ring).orElse(0L);
         for (final RingProbe probe : probes) {
             final Optional<View> view = probe.lastView()
                     .filter(last -> last.ring() == ring
                             && last.quorate()
-                            && last.members().size() == plan.size());
+                            && last.members().size() == probes.size());
             if (view.isEmpty()
-                    || !probe.hasDeliveredSince(Math.max(sinceMs, view.get().atMs()) + plan.tokenMs())) {
+                    || !probe.hasDeliveredSince(Math.max(sinceMs, view.get().atMs()) + tokenMs)) {
                 return false;
             }
         }

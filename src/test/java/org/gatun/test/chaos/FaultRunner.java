@@ -1,5 +1,6 @@
 package org.gatun.test.chaos;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -92,11 +93,15 @@ final class FaultRunner {
         final Host host = network.host(fault.nodes().getFirst());
         switch (fault.kind()) {
             case REJECT -> {
-                final String table = "table inet fault" + tables.incrementAndGet();
                 final String chains = (fault.direction() == Direction.OUT ? "" : rejectChain(fault, "input", "saddr"))
                         + (fault.direction() == Direction.IN ? "" : rejectChain(fault, "output", "daddr"));
-                host.run("nft", table + " {\n" + chains + "}").orThrow();
-                return () -> host.run("nft", "delete " + table).orThrow();
+                return addTable(host, chains);
+            }
+            case MULTICAST_CUT -> {
+                return drop(fault, "ip daddr 224.0.0.0/4");
+            }
+            case ICMP_CUT -> {
+                return drop(fault, "ip protocol icmp");
             }
             case PORT_BYTE_RATE -> {
                 setLine(
@@ -110,6 +115,35 @@ final class FaultRunner {
                 return () -> setLinks(fault, link -> impair(link, fault.kind(), false, 0));
             }
         }
+    }
+
+    /** Makes the receivers on the paths of a fault drop the IPv4 packets that match, and returns the action that ends it. */
+    private Runnable drop(final ScheduledFault fault, final String match) {
+        final List<Runnable> ends = new ArrayList<>();
+        if (fault.direction() != Direction.IN) {
+            fault.peers().forEach(peer -> ends.add(drop(peer, fault.nodes(), match)));
+        }
+        if (fault.direction() != Direction.OUT) {
+            fault.nodes().forEach(node -> ends.add(drop(node, fault.peers(), match)));
+        }
+        return () -> ends.forEach(Runnable::run);
+    }
+
+    private Runnable drop(final int receiver, final List<Integer> senders, final String match) {
+        final String sources =
+                senders.stream().map(network::host).map(Host::ipv4).collect(Collectors.joining(", "));
+        return addTable(network.host(receiver), chain("input", "ip saddr { " + sources + " } " + match + " drop; "));
+    }
+
+    /** Lets no packet leave a host, whatever other faults begin or end, and returns the action that ends this. */
+    Runnable silence(final Host host) {
+        return addTable(host, chain("output", "drop; "));
+    }
+
+    private Runnable addTable(final Host host, final String chains) {
+        final String table = "table inet fault" + tables.incrementAndGet();
+        host.run("nft", table + " {\n" + chains + "}").orThrow();
+        return () -> host.run("nft", "delete " + table).orThrow();
     }
 
     private static LinkFaults impair(final LinkFaults link, final HostFault kind, final boolean on, final int amount) {
@@ -169,6 +203,10 @@ final class FaultRunner {
         if (fault.links() != Links.LINK_0) {
             rules.append("ip6 " + field + peers.apply(Host::ipv6) + " reject; ");
         }
+        return chain(hook, rules.toString());
+    }
+
+    private static String chain(final String hook, final String rules) {
         return "chain " + hook + " { type filter hook " + hook + " priority 0; " + rules + "}\n";
     }
 }

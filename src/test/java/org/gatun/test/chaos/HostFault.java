@@ -9,6 +9,10 @@ enum HostFault {
     CUT(""),
     /** The node's firewall rejects packets. By direction, this is the simulator's REJECT_INPUT, REJECT_OUTPUT or both. */
     REJECT(""),
+    /** Drops the multicasts of the {@code udp} transport, but not its tokens. */
+    MULTICAST_CUT(""),
+    /** Drops ICMP errors. */
+    ICMP_CUT(""),
     /** Drops this percentage of packets at random. */
     LOSS("%"),
     /** Drops this many consecutive packets, then passes three times as many. */
@@ -33,6 +37,10 @@ enum HostFault {
     KILL(""),
     /** SIGTERM, then a restart. */
     SHUTDOWN(""),
+    /** Resets the host: all its processes die without an exit notice, and it is silent until it starts again. */
+    CRASH(""),
+    /** Lets the engine run for this time in every 100 ms, while tools query it. */
+    STARVATION("us"),
     /** Runs this many busy loops on the host. */
     SLOW_CPU("loops"),
     /** Fills the host's /dev/shm. */
@@ -68,6 +76,6 @@ enum HostFault {
     }
 
     boolean stopsEngine() {
-        return this == KILL || this == SHUTDOWN;
+        return this == KILL || this == SHUTDOWN || this == CRASH;
     }
 }

@@ -30,6 +30,11 @@ final class RealtimePriority {
         Errno.check("sched_setscheduler", ProcessSyscalls.schedSetscheduler(0, LinuxAbi.SCHED_RR, PRIORITY));
     }
 
+    /** Returns the calling thread to normal priority. */
+    static void lowerCurrentThread() {
+        Errno.check("sched_setscheduler", ProcessSyscalls.schedSetscheduler(0, LinuxAbi.SCHED_OTHER, 0));
+    }
+
     /**
      * Raises all threads of a process, except for the JIT compiler of a JVM.
      *

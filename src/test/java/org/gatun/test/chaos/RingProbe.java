@@ -102,6 +102,10 @@ public final class RingProbe {
         }
     }
 
+    synchronized ProcessHandle process() {
+        return process.toHandle();
+    }
+
     synchronized Optional<View> lastView() {
         return views.isEmpty() ? Optional.empty() : Optional.of(views.getLast());
     }

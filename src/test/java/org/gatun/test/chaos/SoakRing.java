@@ -295,9 +295,13 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
         };
     }
 
-    /** Overwrites one digit in place, so that an engine that is starting never reads a truncated file. */
     private synchronized void changeSetting() {
-        final String line = "max_messages: 1" + ++reloads % 10;
+        changeSetting(cluster, ++reloads);
+    }
+
+    /** Overwrites one digit in place, so that an engine that is starting never reads a truncated file. */
+    static void changeSetting(final Cluster cluster, final int version) {
+        final String line = "max_messages: 1" + version % 10;
         try {
             for (final EngineUnderTest engine : cluster.engines()) {
                 final String text = Files.readString(engine.configuration()).replaceFirst("max_messages: 1.", line);

@@ -67,11 +67,16 @@ public final class AuxiliaryDaemon implements AutoCloseable {
         }
     }
 
+    /** Returns the daemon and its descendants. After its exit, its pid may be the parent of unrelated processes. */
+    public List<ProcessHandle> processes() {
+        return Stream.concat(Stream.of(process.toHandle()), process.isAlive() ? process.descendants() : Stream.empty())
+                .toList();
+    }
+
     /** Sends SIGKILL to the daemon and its descendants, and removes their shared memory files. */
     @Override
     public void close() {
-        final List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
-                .toList();
+        final List<ProcessHandle> all = processes();
         all.forEach(ProcessHandle::destroyForcibly);
         for (final ProcessHandle handle : all) {
             handle.onExit().join();

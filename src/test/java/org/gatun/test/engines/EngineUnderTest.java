@@ -229,6 +229,11 @@ public abstract class EngineUnderTest {
         return process != null && process.isAlive();
     }
 
+    /** Returns the process of the last run. Unlike its pid, this never stands for another process after the exit. */
+    public final ProcessHandle process() {
+        return process.toHandle();
+    }
+
     public final long pid() {
         return process.pid();
     }

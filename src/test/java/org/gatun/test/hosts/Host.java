@@ -33,6 +33,11 @@ public record Host(int index, String namespace) {
         return CommandRunner.run(onHost(List.of(command)), "");
     }
 
+    /** Sends SIGKILL to all processes on this host. */
+    public void killProcesses() {
+        Namespaces.killProcesses(namespace);
+    }
+
     /** Brings the interface up or down, to simulate plugging in or pulling the cable. */
     public void setInterfaceUp(final boolean up) {
         CommandRunner.run("ip", "-n", namespace, "link", "set", "eth0", up ? "up" : "down")

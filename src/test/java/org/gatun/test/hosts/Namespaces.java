@@ -44,11 +44,15 @@ final class Namespaces {
 
     /** Kills all processes in the namespace, then removes it and its devices. */
     static void remove(final String name) {
+        killProcesses(name);
+        CommandRunner.run("ip", "netns", "del", name);
+        CREATED.remove(name);
+    }
+
+    static void killProcesses(final String name) {
         for (final long pid : pids(name)) {
             ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
         }
-        CommandRunner.run("ip", "netns", "del", name);
-        CREATED.remove(name);
     }
 
     private static List<Long> pids(final String name) {

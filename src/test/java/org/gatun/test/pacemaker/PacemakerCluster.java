@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.gatun.test.engines.AuxiliaryDaemon;
 import org.gatun.test.engines.Await;
@@ -21,7 +23,7 @@ import org.gatun.test.hosts.CommandRunner;
 
 /**
  * Runs pacemaker with Dummy resources on the nodes of a test cluster. Each node's /var/lib/pacemaker is mounted from
- * its engine's directory. Not thread-safe.
+ * its engine's directory. Different nodes may be started and stopped concurrently.
  */
 public final class PacemakerCluster implements AutoCloseable {
     static final Duration CHANGE = Duration.ofSeconds(60);
@@ -68,7 +70,8 @@ public final class PacemakerCluster implements AutoCloseable {
             Pattern.compile("<node name=\"node(\\d)\" [^>]*online=\"true\" [^>]*pending=\"false\"");
 
     private final Cluster cluster;
-    private final Map<Integer, AuxiliaryDaemon> daemons = new TreeMap<>();
+    private final Map<Integer, AuxiliaryDaemon> daemons = new ConcurrentHashMap<>();
+    private String mounts = "";
 
     /**
      * Writes the initial configuration on all nodes.
@@ -99,6 +102,21 @@ public final class PacemakerCluster implements AutoCloseable {
         return engine.configuration().resolveSibling(STATE);
     }
 
+    /** Returns a node's detail log, to which all daemons of pacemaker append across restarts. */
+    public Path log(final int node) {
+        return directory(cluster.engine(node)).resolve("pacemaker.log");
+    }
+
+    /** Returns the processes of pacemaker on a node. */
+    public List<ProcessHandle> processes(final int node) {
+        return daemons.get(node).processes();
+    }
+
+    /** Replaces an installed file for the daemons that start from now on. */
+    public void replaceFile(final String installed, final Path replacement) {
+        mounts += " && mount --bind " + replacement + " " + installed;
+    }
+
     public void start(final Collection<Integer> nodes) {
         for (final int node : nodes) {
             final EngineUnderTest engine = cluster.engine(node);
@@ -106,7 +124,7 @@ public final class PacemakerCluster implements AutoCloseable {
                     node,
                     new AuxiliaryDaemon(
                             engine,
-                            DIRECTORIES.formatted(engine.configuration(), directory(engine)) + AWAIT_ENGINE,
+                            DIRECTORIES.formatted(engine.configuration(), directory(engine)) + mounts + AWAIT_ENGINE,
                             "env",
                             "PCMK_logfile=/var/lib/pacemaker/pacemaker.log",
                             "PCMK_stderr=1",
