@@ -10,7 +10,8 @@ public interface DatagramGroup extends Group {
 
     /**
      * Sends a datagram to the group's members on another node, outside the total order. It is encrypted like every
-     * frame of the ring. It may be lost, duplicated or reordered, and the ring's flow control does not limit it.
+     * frame of the ring. It may be lost, duplicated or reordered. The engine sends datagrams only as fast as they
+     * reach that node. It queues 160 KiB for each node, and drops the excess without notice.
      *
      * @param datagram the bytes from position to limit, at most {@link #MAX_DATAGRAM_BYTES}; the buffer is not changed
      * @return {@code false} if nothing was sent because of backpressure or because the engine is down

@@ -17,7 +17,7 @@ import org.gatun.Member;
 import org.gatun.replica.ReplicaHost.Worker;
 
 /**
- * Fetches the content of one {@link TransferSource} in datagrams. They bypass the ring's flow control, so the number of
+ * Fetches the content of one {@link TransferSource} in datagrams. The engine drops an excess of them, so the number of
  * chunks in flight grows by one per round trip and is halved by a loss, as in TCP. A chunk is lost if a later one has
  * arrived, or none has for a tick. Confined to events, except where a method is a task.
  */

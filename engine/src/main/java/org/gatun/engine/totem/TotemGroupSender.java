@@ -28,8 +28,8 @@ public interface TotemGroupSender {
             int bodyLength);
 
     /**
-     * Sends a head and a body as one datagram to another member, at once and outside the total order. It is dropped
-     * under back pressure, if the node is not a member, or if it exceeds 8,448 bytes.
+     * Sends a head and a body as one datagram to another member, outside the total order. It is dropped if the path
+     * cannot keep up, if the node is not a member, or if it exceeds 8,448 bytes.
      */
     void sendDatagram(
             int nodeId, MemorySegment head, int headLength, MemorySegment body, long bodyOffset, int bodyLength);

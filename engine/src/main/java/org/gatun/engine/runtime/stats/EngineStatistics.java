@@ -49,6 +49,7 @@ public record EngineStatistics(StatisticsMap map) {
         u64("stats.engine.max_cycle_time_us", cycles::maxCycleTimeUs);
         u64("stats.engine.slow_cycles", cycles::slowCycles);
         u64("stats.engine.token_early_retransmits", () -> ring.tokenEarlyRetx);
+        u64("stats.engine.unicasts_dropped", () -> ring.unicastsDropped);
         u64("stats.engine.reserved_frames", () -> ring.reservedFrames);
         u64("stats.engine.skip_frames", () -> ring.skipFrames);
         u64("stats.engine.reservation_requests", () -> ring.reservationRequests);

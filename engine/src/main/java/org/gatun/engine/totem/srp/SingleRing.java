@@ -18,6 +18,7 @@ import org.gatun.engine.totem.srp.membership.JoinHandler;
 import org.gatun.engine.totem.srp.membership.Membership;
 import org.gatun.engine.totem.srp.membership.Recovery;
 import org.gatun.engine.totem.srp.membership.ReportExchange;
+import org.gatun.engine.totem.srp.membership.UnicastSender;
 import org.gatun.engine.totem.srp.ordering.FrameSegmenter;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
@@ -68,6 +69,7 @@ public final class SingleRing implements TransportListener {
     private final Membership membership;
     private final JoinHandler joins;
     private final TokenHandler tokenHandler;
+    private final UnicastSender unicasts;
     private final ExitNotice.Hasher noticeHasher = new ExitNotice.Hasher();
     private final Frame received = new Frame();
     private final Frame inspected = new Frame();
@@ -95,6 +97,7 @@ public final class SingleRing implements TransportListener {
         this.membership = new Membership(ring, receiveWindow, recovery);
         this.joins = new JoinHandler(ring, membership);
         this.tokenHandler = new TokenHandler(ring, receiveWindow, sender, membership, recovery);
+        this.unicasts = new UnicastSender(ring);
     }
 
     /** Starts the background timers. The protocol itself starts with the first interface report. */
@@ -187,6 +190,8 @@ public final class SingleRing implements TransportListener {
                             datagrams.onFrame(frame);
                         }
                     }
+                    case ExtensionEnvelope.CREDIT_REQUEST, ExtensionEnvelope.CREDIT_GRANT ->
+                        unicasts.onFrame(frame, nowNs);
                     case ExtensionEnvelope.SEGMENT -> {
                         final Frame whole = segmenter.onSegment(frame);
                         if (whole != null && whole.isValid() && whole.type() == TotemHeader.MCAST) {
@@ -312,6 +317,7 @@ public final class SingleRing implements TransportListener {
             case RingTimers.SEND_JOIN -> membership.sendJoinNow(nowNs);
             case RingTimers.PROBE -> membership.onProbeTimer(nowNs);
             case RingTimers.FENCING -> membership.onFencingTimer(nowNs);
+            case RingTimers.CREDIT -> unicasts.onTimer(nowNs);
             case RingTimers.PAUSE -> ring.pauseDetector.onTick(nowNs);
             default -> throw new IllegalStateException("unknown timer: timer=" + timer);
         }
@@ -339,20 +345,20 @@ public final class SingleRing implements TransportListener {
 
     /** Makes this node take part in the exchange of membership histories, which it ignores otherwise. */
     public ReportExchange exchangeHistory(final ReportExchange.Listener listener) {
-        history = new ReportExchange(ring, ExtensionEnvelope.HISTORY_REQUEST, Integer.MAX_VALUE, listener);
+        history = new ReportExchange(ring, unicasts, ExtensionEnvelope.HISTORY_REQUEST, Integer.MAX_VALUE, listener);
         return history;
     }
 
     /** Makes this node take part in the exchange of link reports, which it ignores otherwise. */
     public ReportExchange exchangeLinks(final ReportExchange.Listener listener) {
         // Monitoring polls these, so they are limited to 16 kbit/s.
-        links = new ReportExchange(ring, ExtensionEnvelope.LINKS_REQUEST, 2000, listener);
+        links = new ReportExchange(ring, unicasts, ExtensionEnvelope.LINKS_REQUEST, 2000, listener);
         return links;
     }
 
     /** Makes this node take part in the exchange of datagrams, which it ignores otherwise. */
     public DatagramExchange exchangeDatagrams(final TotemGroupListener listener) {
-        datagrams = new DatagramExchange(ring, listener);
+        datagrams = new DatagramExchange(ring, unicasts, listener);
         return datagrams;
     }
 

@@ -73,6 +73,7 @@ final class FrozenTotemFramesTest {
         sendMessages();
         sendSegments();
         exchangeReportsAndDatagrams();
+        exchangeCredit();
         form(5, 6);
         sendInLargeRing();
         restartAfterExit();
@@ -177,6 +178,17 @@ final class FrozenTotemFramesTest {
         keepEnvelope("links-request", ExtensionEnvelope.LINKS_REQUEST);
         keepEnvelope("links-reply", ExtensionEnvelope.LINKS_REPLY);
         keepEnvelope("datagram", ExtensionEnvelope.DATAGRAM);
+    }
+
+    /** The id of a request depends on the clock, so a fixed one is injected. */
+    private void exchangeCredit() {
+        final byte[] request = new byte[ExtensionEnvelope.BODY + Long.BYTES];
+        final Frame frame = new Frame(MemorySegment.ofArray(request));
+        ExtensionEnvelope.beginFrame(frame, 2, ExtensionEnvelope.CREDIT_REQUEST);
+        frame.putLong(ExtensionEnvelope.BODY, 0x0102030405060708L);
+        cluster.node(1).inject(request);
+        sent.put("credit-request", request);
+        keepEnvelope("credit-grant", ExtensionEnvelope.CREDIT_GRANT);
     }
 
     /** With more than five members, the sender collects the acknowledgements. */

@@ -16,13 +16,15 @@ public final class DatagramExchange {
     private static final int MAX_LENGTH = 8448;
 
     private final RingContext ring;
+    private final UnicastSender unicasts;
     private final TotemGroupListener listener;
     private final Frame frame;
     private final SegmentView headView = new SegmentView();
     private final SegmentView bodyView = new SegmentView();
 
-    public DatagramExchange(final RingContext ring, final TotemGroupListener listener) {
+    public DatagramExchange(final RingContext ring, final UnicastSender unicasts, final TotemGroupListener listener) {
         this.ring = ring;
+        this.unicasts = unicasts;
         this.listener = listener;
         this.frame = new Frame(ring.options.arena().allocate(ExtensionEnvelope.BODY + MAX_LENGTH));
     }
@@ -35,26 +37,21 @@ public final class DatagramExchange {
             final MemorySegment body,
             final long bodyOffset,
             final int bodyLength) {
-        if (isPeer(nodeId) && bodyLength <= MAX_LENGTH - headLength && !ring.transport.isBackPressured()) {
+        if (bodyLength <= MAX_LENGTH - headLength) {
             ExtensionEnvelope.beginFrame(frame, ring.myId, ExtensionEnvelope.DATAGRAM);
             final int bodyField = ExtensionEnvelope.BODY + headLength;
             frame.view().putBytes(ExtensionEnvelope.BODY, headView.wrap(head), 0, headLength);
             frame.view().putBytes(bodyField, bodyView.wrap(body), bodyOffset, bodyLength);
-            ring.transport.sendToken(nodeId, frame.segment(), 0, bodyField + bodyLength);
-            ring.transport.flush();
+            unicasts.sendDatagram(nodeId, frame, bodyField + bodyLength);
         }
     }
 
     /** Handles a frame with an envelope of type {@link ExtensionEnvelope#DATAGRAM}. */
     public void onFrame(final Frame received) {
-        if (isPeer(received.nodeId()) && !received.isBigEndian()) {
+        if (unicasts.isPeer(received.nodeId()) && !received.isBigEndian()) {
             final int length = received.length() - ExtensionEnvelope.BODY;
             listener.onDatagram(
                     received.nodeId(), received.segment(), received.offset() + ExtensionEnvelope.BODY, length);
         }
-    }
-
-    private boolean isPeer(final int nodeId) {
-        return nodeId != ring.myId && ring.members().contains(nodeId);
     }
 }

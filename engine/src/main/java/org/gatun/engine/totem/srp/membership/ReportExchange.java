@@ -9,8 +9,8 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
  * Exchanges one kind of diagnostic report between the Gatun members of a ring, which may also have C members. The
- * request is a multicast {@link ExtensionEnvelope} without a body. Each member sends its report to the requester alone,
- * in an envelope of the next type. Both bypass the ordered stream and may be lost. Confined to the ring thread.
+ * request is an {@link ExtensionEnvelope} without a body. Each member sends its report to the requester alone,
+ * in an envelope of the next type. Both pass the {@link UnicastSender}, and may be lost. Confined to the ring thread.
  */
 public final class ReportExchange {
     /** Maximum length of a report in bytes. A cmap value cannot be longer. */
@@ -20,6 +20,7 @@ public final class ReportExchange {
     private static final long INTERVAL_NS = 100_000_000;
 
     private final RingContext ring;
+    private final UnicastSender unicasts;
     private final int requestType;
     private final int bytesPerSecond;
     private final Listener listener;
@@ -48,23 +49,28 @@ public final class ReportExchange {
     /**
      * Creates an exchange whose requests have the given envelope type.
      *
-     * @param bytesPerSecond the limit of this node's replies to all members together, which bypass flow control
+     * @param bytesPerSecond the limit of this node's replies to all members together
      */
     public ReportExchange(
-            final RingContext ring, final int requestType, final int bytesPerSecond, final Listener listener) {
+            final RingContext ring,
+            final UnicastSender unicasts,
+            final int requestType,
+            final int bytesPerSecond,
+            final Listener listener) {
         this.bytesPerSecond = bytesPerSecond;
         this.ring = ring;
+        this.unicasts = unicasts;
         this.requestType = requestType;
         this.listener = listener;
         this.request = new Frame(ring.options.arena().allocate(ExtensionEnvelope.BODY));
         this.reply = new Frame(ring.options.arena().allocate(ExtensionEnvelope.BODY + MAX_LENGTH));
     }
 
-    /** Requests the report of all other members. Does nothing under back pressure. */
+    /** Requests the report of all other members. */
     public void request() {
-        if (!ring.transport.isBackPressured()) {
-            ExtensionEnvelope.beginFrame(request, ring.myId, requestType);
-            ring.multicastToOthers(request, ExtensionEnvelope.BODY);
+        ExtensionEnvelope.beginFrame(request, ring.myId, requestType);
+        for (int i = 0; i < ring.members().size(); i++) {
+            unicasts.sendReport(ring.members().get(i), request, ExtensionEnvelope.BODY);
         }
     }
 
@@ -72,7 +78,7 @@ public final class ReportExchange {
     public void onFrame(final Frame frame, final long nowNs) {
         final int sender = frame.nodeId();
         final int length = frame.length() - ExtensionEnvelope.BODY;
-        if (sender == ring.myId || !ring.members().contains(sender) || length > MAX_LENGTH) {
+        if (!unicasts.isPeer(sender) || length > MAX_LENGTH) {
             return;
         }
         if (ExtensionEnvelope.frameType(frame) != requestType) {
@@ -88,8 +94,7 @@ public final class ReportExchange {
                 servedNs = nowNs;
             }
             if (served.add(sender)) {
-                ring.transport.sendToken(sender, reply.segment(), 0, replyLength);
-                ring.transport.flush();
+                unicasts.sendReport(sender, reply, replyLength);
             }
         }
     }

@@ -30,6 +30,8 @@ public final class RingCounters {
     public long skipFrames;
     /** Requests for a reservation that this node has sent. C corosync has no such counter. */
     public long reservationRequests;
+    /** Datagrams and reports that flow control has dropped. C corosync has no such counter. */
+    public long unicastsDropped;
 
     public long operationalEntered;
     public long operationalTokenLost;
@@ -112,7 +114,7 @@ public final class RingCounters {
         operationalEntered =
                 operationalTokenLost = gatherEntered = gatherTokenLost = commitEntered = commitTokenLost = 0;
         recoveryEntered = recoveryTokenLost = consensusTimeouts = rxMsgDropped = 0;
-        tokenEarlyRetx = reservedFrames = skipFrames = reservationRequests = 0;
+        tokenEarlyRetx = reservedFrames = skipFrames = reservationRequests = unicastsDropped = 0;
         continuousGather = 0;
         tokenRotations.clear();
     }

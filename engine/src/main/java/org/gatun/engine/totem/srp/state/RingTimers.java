@@ -20,7 +20,8 @@ public final class RingTimers {
     public static final int FENCING = 15;
     public static final int TOKEN_DEFERRAL = 16;
     public static final int ACKNOWLEDGEMENT = 17;
-    static final int COUNT = 18;
+    public static final int CREDIT = 18;
+    static final int COUNT = 19;
 
     private final long[] deadlines = new long[COUNT];
     private int armed;

@@ -44,6 +44,10 @@ public final class ExtensionEnvelope {
     public static final int PROBE = 15;
     /** Envelope type whose body is a service's datagram to one member: u32 service id, then the service's fields. */
     public static final int DATAGRAM = 16;
+    /** Envelope type that follows a window of datagrams and reports to one member: u64 id. */
+    public static final int CREDIT_REQUEST = 17;
+    /** Envelope type that echoes the id of a {@link #CREDIT_REQUEST}, and so allows the next window. */
+    public static final int CREDIT_GRANT = 18;
 
     static final int HEADER_LENGTH = 8;
     /** Offset of the body in an envelope that is a frame of its own. */
