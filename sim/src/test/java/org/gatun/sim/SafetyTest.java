@@ -122,6 +122,25 @@ final class SafetyTest {
                 play(plan, List.of(Fault.ofNode(FaultKind.ENGINE_CHANGE, 3, 0).during(0, 10))));
     }
 
+    /** The token is not held when the outage begins, so the timeouts end 22 s later. */
+    @ParameterizedTest
+    @CsvSource({"2, 1, false, 17500", "2, 1, true, 21000", "2, 2, true, 20000", "3, 1, true, 19000"})
+    void shouldKeepAMemberWhoseNetworkIsBackBeforeTheTimeouts(
+            final int nodes, final int links, final boolean encrypted, final int outageMs) {
+        final ClusterPlan plan = new ClusterPlan(1, nodes);
+        plan.twoNode = nodes == 2;
+        plan.links = links;
+        plan.encrypted = encrypted;
+        plan.tokenMs = 10_000;
+        plan.tokenGrows = false;
+        final Fault cut = Fault.ofPaths(FaultKind.CUT, Fault.paths(nodes, (from, to) -> from == 2 || to == 2), 0, 0)
+                .during(5, 5 + outageMs);
+        final SafetyHistory history = checkedHistory(new SafetyScenario(plan, List.of(List.of(cut)))
+                .runWith(cluster -> cluster.host(1).clients.submitNow()));
+        assertTrue(history.views.stream().allMatch(view -> view.members().size() == nodes), history::toString);
+        assertTrue(history.views.getLast().timeMs() - history.endMs() < plan.tokenMs / 10, history::toString);
+    }
+
     /** Each synchronisation takes longer than the interval between two reloads. */
     @Test
     void shouldRetryAReloadDuringASynchronisation() {

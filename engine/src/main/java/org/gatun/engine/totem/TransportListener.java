@@ -56,6 +56,11 @@ public interface TransportListener {
      */
     default void onDuplicate(final int nodeId, final long nowNs) {}
 
+    /** Returns true if the node is in the last installed ring, and so has not been excluded yet. */
+    default boolean isMember(final int nodeId) {
+        return false;
+    }
+
     /** Returns true if the ring is operational, includes the node, and is not stalled on a missing message. */
     default boolean isHealthyMember(final int nodeId) {
         return false;

@@ -94,6 +94,11 @@ abstract class SimTransport implements RingTransport, TransportListener {
     }
 
     @Override
+    public final boolean isMember(final int nodeId) {
+        return ring.isMember(nodeId);
+    }
+
+    @Override
     public final boolean isHealthyMember(final int nodeId) {
         return ring.isHealthyMember(nodeId);
     }

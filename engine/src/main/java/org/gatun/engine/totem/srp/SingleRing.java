@@ -240,6 +240,11 @@ public final class SingleRing implements TransportListener {
     }
 
     @Override
+    public boolean isMember(final int nodeId) {
+        return ring.members().contains(nodeId);
+    }
+
+    @Override
     public boolean isHealthyMember(final int nodeId) {
         return ring.state() == RingState.OPERATIONAL
                 && ring.members().contains(nodeId)

@@ -11,8 +11,8 @@ import org.gatun.engine.config.model.LinkSettings;
  * decreases by one per second to 1.
  *
  * <p>Unlike libknet, a pong counts only if it answers a later ping than the previous pong did, so replays are ignored;
- * and a link is pinged back to back, not once per interval, if the peer has just started or its only link had a short
- * outage; see {@link Pacing}.
+ * and a link is pinged back to back, not once per interval, if the peer has just started, is an unreachable member
+ * of the ring, or its only link had a short outage; see {@link Pacing}.
  */
 public final class LinkHealth {
     /** The state of a link. A link carries data only if {@link #isUp} is true. */
@@ -27,7 +27,7 @@ public final class LinkHealth {
         OVERDUE,
         /**
          * The link has timed out. It must work for several ping intervals to come up again, except as
-         * {@link Pacing#IMMEDIATE} allows.
+         * {@link Pacing#IMMEDIATE} and {@link Pacing#MEMBER} allow.
          */
         DOWN;
 
@@ -46,9 +46,17 @@ public final class LinkHealth {
          * a node. After a longer outage the link must work for several intervals, which keeps a flapping node out.
          */
         IMMEDIATE,
+        /**
+         * Like {@link #IMMEDIATE}, but the peer is still a member, which any delay could evict from a sound network. The
+         * link is pinged several times per interval, and each pong triggers the next ping, however long the outage was.
+         */
+        MEMBER,
         /** No faster than libknet, which rounds the interval up to its tick and adds no pings. */
         LIBKNET
     }
+
+    /** By default this is about the rate of the ring's link-state probes, which an unreachable peer is not sent. */
+    private static final int MEMBER_PINGS_PER_INTERVAL = 8;
 
     private static final int BACKOFF_MAX = 10;
     private static final long BACKOFF_STEP_NS = 1_000_000_000L;
@@ -196,7 +204,13 @@ public final class LinkHealth {
     }
 
     boolean isPingDue(final long nowNs) {
-        return pingImmediately && (expedited || pacing != Pacing.LIBKNET) || nextPingNs - nowNs <= 0;
+        return pingImmediately && (expedited || pacing != Pacing.LIBKNET) || untilPingNs(nowNs) <= 0;
+    }
+
+    private long untilPingNs(final long nowNs) {
+        return pacing == Pacing.MEMBER
+                ? Math.min(nextPingNs - nowNs, pingedNs - nowNs + intervalNs / MEMBER_PINGS_PER_INTERVAL)
+                : nextPingNs - nowNs;
     }
 
     /** Records that a ping is being sent, and returns its unique timestamp. */
@@ -223,7 +237,10 @@ public final class LinkHealth {
 
     /** Returns whether the pongs have stopped, as opposed to arriving late. Call when a ping is due. */
     boolean hasMissedPong(final long nowNs) {
-        return unansweredForNs(nowNs) > intervalNs / 2 && nowNs - pongNs > intervalNs + intervalNs / 2;
+        // A member's last ping is always recent, so only its periodic pings are checked.
+        final boolean hasWaited =
+                pacing == Pacing.MEMBER ? nextPingNs - nowNs <= 0 : unansweredForNs(nowNs) > intervalNs / 2;
+        return hasWaited && nowNs - pongNs > intervalNs + intervalNs / 2;
     }
 
     /**
@@ -247,7 +264,7 @@ public final class LinkHealth {
     void onReceive(final long nowNs) {
         silenceNs = nowNs - lastReceiveNs;
         lastReceiveNs = nowNs;
-        if (state == State.STARTING || isInShortOutage(nowNs) && silenceNs >= timeoutNs) {
+        if (state == State.STARTING || isUndamped(nowNs) && silenceNs >= timeoutNs) {
             requestExtraPing();
         }
     }
@@ -273,9 +290,12 @@ public final class LinkHealth {
         pongs = 0;
     }
 
-    /** By default the limit is the token timeout, plus one interval because the last pong precedes the outage. */
-    private boolean isInShortOutage(final long nowNs) {
-        return pacing == Pacing.IMMEDIATE && nowNs - upPongNs <= 2 * timeoutNs + intervalNs;
+    /**
+     * Returns whether a lost link may come up at once. By default a short outage lasts up to the token timeout, plus one
+     * interval because the last pong precedes the outage.
+     */
+    private boolean isUndamped(final long nowNs) {
+        return pacing == Pacing.MEMBER || pacing == Pacing.IMMEDIATE && nowNs - upPongNs <= 2 * timeoutNs + intervalNs;
     }
 
     private void requestExtraPing() {
@@ -313,7 +333,7 @@ public final class LinkHealth {
             ups++;
             unanswered = 0;
             recentPings = 0;
-        } else if (state == State.STARTING || isInShortOutage(nowNs)) {
+        } else if (state == State.STARTING || isUndamped(nowNs)) {
             pingImmediately = true;
         }
         return true;
@@ -355,7 +375,7 @@ public final class LinkHealth {
         if (isPingDue(nowNs)) {
             return nowNs;
         }
-        long delayNs = nextPingNs - nowNs;
+        long delayNs = untilPingNs(nowNs);
         if (pongs > 0) {
             delayNs = Math.min(delayNs, (state == State.UP ? overdueNs() : downNs(nowNs)) - nowNs);
             if (state != State.UP && backoff(nowNs) > 1) {

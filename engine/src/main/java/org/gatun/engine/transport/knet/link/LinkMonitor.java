@@ -82,13 +82,22 @@ public final class LinkMonitor {
                 // The peer may have restarted meanwhile, and a full socket has then dropped the pings that announce it.
                 link.peer.window.restart();
             }
-            link.health.setPacing(link.peer.isReachable() ? LinkHealth.Pacing.NORMAL : unreachablePacing);
+            link.health.setPacing(pacingOf(link.peer, unreachablePacing));
             service(link);
         }
         for (final KnetPeer peer : table.peers()) {
             logActiveLinks(peer);
         }
         return true;
+    }
+
+    private LinkHealth.Pacing pacingOf(final KnetPeer peer, final LinkHealth.Pacing unreachablePacing) {
+        if (peer.isReachable()) {
+            return LinkHealth.Pacing.NORMAL;
+        }
+        return unreachablePacing == LinkHealth.Pacing.IMMEDIATE && input.get().isMember(peer.nodeId)
+                ? LinkHealth.Pacing.MEMBER
+                : unreachablePacing;
     }
 
     /**
@@ -168,6 +177,8 @@ public final class LinkMonitor {
             LOG.info("link: host: {} link: {} is down", link.peer.nodeId, link.number());
             link.mtu.onLinkDown(nowNs);
             link.blackHole.cancel();
+            // The pacing of all the peer's links may change.
+            schedule(nowNs);
         }
         table.selectLinks();
     }

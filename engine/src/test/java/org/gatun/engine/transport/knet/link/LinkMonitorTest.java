@@ -10,6 +10,7 @@ import java.util.List;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.transport.CountingTransportListener;
 import org.gatun.engine.transport.knet.FakeNetwork;
 import org.gatun.engine.transport.knet.KnetDependencies;
 import org.gatun.engine.transport.knet.crypto.FrameSealer;
@@ -59,7 +60,7 @@ class LinkMonitorTest {
                 control,
                 new MtuProber(table, keys, control),
                 new LinkQualityMonitor(table, control),
-                () -> null);
+                CountingTransportListener::new);
         monitor.configure(settings.knet(), nowNs);
         link = table.links().getFirst();
         while (!link.health.isUp()) {
