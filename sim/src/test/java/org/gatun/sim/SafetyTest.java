@@ -122,6 +122,44 @@ final class SafetyTest {
                 play(plan, List.of(Fault.ofNode(FaultKind.ENGINE_CHANGE, 3, 0).during(0, 10))));
     }
 
+    /**
+     * The short last fragment of each message overtakes the others, and the token too, so that hundreds of retransmissions
+     * begin before the first message can be complete. The stand-in does not split its messages.
+     */
+    @Test
+    void shouldNotStallWhileShortFragmentsOvertakeLongOnes() {
+        final ClusterPlan plan = threeNodes(1, 1, true, false);
+        plan.engines = List.of(ClusterPlan.Engine.GATUN, ClusterPlan.Engine.C_STAND_IN, ClusterPlan.Engine.GATUN);
+        final Fault delay = Fault.ofPaths(FaultKind.LONG_PACKET_DELAY, Fault.paths(3, (from, _) -> from == 2), 433, 229)
+                .during(0, 12_000);
+        final SafetyHistory history = checkedHistory(new SafetyScenario(plan, List.of(List.of(delay)))
+                .runWith(cluster -> cluster.at(cluster.nowNs() + 1, () -> {
+                    cluster.host(2).clients.sendBulk(12, 4050);
+                    cluster.at(cluster.nowNs() + 20_000_000, cluster.host(1).clients::submitNow);
+                })));
+        assertTrue(history.longestStallMs() < 4 * delay.level(), history.longestStallMs() + " ms");
+    }
+
+    /** The episode of a safety run in which overtaking fragments stalled the ring for longer than the token timeout. */
+    @Test
+    void shouldNotStallAtReloadsWhileLongPacketsOfACMemberAreLate() {
+        final ClusterPlan plan = new ClusterPlan(1_798_881_654, 7);
+        plan.engines = IntStream.rangeClosed(1, 7)
+                .mapToObj(id -> id <= 3 || id == 6 ? ClusterPlan.Engine.GATUN : ClusterPlan.Engine.C_STAND_IN)
+                .toList();
+        plan.links = 1;
+        plan.encrypted = true;
+        plan.steadyWriters = true;
+        final List<Fault> faults = new ArrayList<>();
+        faults.add(Fault.ofPaths(FaultKind.LONG_PACKET_DELAY, Fault.paths(7, (from, _) -> from == 5), 433, 229)
+                .during(0, 42_760));
+        for (final int ms : List.of(1510, 15_260, 29_010)) {
+            faults.add(Fault.ofPaths(FaultKind.RELOAD, List.of(), 0, 0).during(ms, ms + 6250));
+        }
+        final long stallMs = checkedHistory(play(plan, faults)).longestStallMs();
+        assertTrue(stallMs < 4 * 433, stallMs + " ms");
+    }
+
     /** The token is not held when the outage begins, so the timeouts end 22 s later. */
     @ParameterizedTest
     @CsvSource({"2, 1, false, 17500", "2, 1, true, 21000", "2, 2, true, 20000", "3, 1, true, 19000"})

@@ -87,7 +87,7 @@ public final class SafetyHistory {
                         : own.members().contains(peer) && quorumAt(peer, timeMs).ringSeq() == own.ringSeq());
     }
 
-    long longestStallMs() {
+    public long longestStallMs() {
         return stalls.stream()
                 .mapToLong(stall -> stall.endMs() - stall.startMs())
                 .max()

@@ -70,6 +70,7 @@ final class FrameReceiver {
     private final UndecryptedFrames undecrypted = new UndecryptedFrames();
     private int keyGeneration;
     private boolean blocksUnlisted;
+    private long fragmentKeepNs;
     private long dropped;
     private int decryptFailures;
     private final RateLimiter decryptFailureLogLimit = new RateLimiter();
@@ -102,6 +103,11 @@ final class FrameReceiver {
     /** Sets whether pings and probes must come from the configured address. Data messages always must. */
     void blockUnlisted(final boolean blocks) {
         blocksUnlisted = blocks;
+    }
+
+    /** Lets late fragments take a quarter of the token timeout, which is twice the longest supported delay. */
+    void setTokenTimeout(final int tokenMs) {
+        fragmentKeepNs = tokenMs * 1_000_000L / 4;
     }
 
     /** Returns the number of datagrams dropped because they were not valid frames from a configured node. */
@@ -346,7 +352,7 @@ final class FrameReceiver {
         monitor.onReceive(link, nowNs);
         final int type = KnetFrame.type(frame);
         if (type == KnetFrame.DATA) {
-            return onData(link, length, inSession);
+            return onData(link, length, inSession, nowNs);
         } else if (type == KnetFrame.PING && length == KnetFrame.PING_LENGTH) {
             monitor.onPing(link, frame);
         } else if (type == KnetFrame.PONG && length == KnetFrame.PING_LENGTH) {
@@ -365,7 +371,7 @@ final class FrameReceiver {
         return true;
     }
 
-    private boolean onData(final PeerLink link, final int length, final boolean inSession) {
+    private boolean onData(final PeerLink link, final int length, final boolean inSession, final long nowNs) {
         final int channel = frame[KnetFrame.CHANNEL];
         final int sequence = length > KnetFrame.PAYLOAD ? KnetFrame.getShort(frame, KnetFrame.SEQUENCE) : 0;
         if (sequence == 0 || channel < 0 || channel >= KnetFrame.CHANNELS) {
@@ -382,7 +388,8 @@ final class FrameReceiver {
         }
         final boolean isFragment = (frame[KnetFrame.FRAGMENTS] & 0xff) > 1;
         final int part = length - KnetFrame.PAYLOAD;
-        final int messageLength = isFragment ? peer.reassembly.add(number, frame, opened, payload, part) : part;
+        final int messageLength =
+                isFragment ? peer.reassembly.add(number, frame, opened, payload, part, fragmentKeepNs, nowNs) : part;
         if (messageLength == 0) {
             return true;
         }

@@ -167,6 +167,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
     /** Applies settings whose nodes and links are those in use. */
     public void tune(final TotemSettings settings) {
         linkRecoveryMs = settings.knetLinkRecoveryMs();
+        receiver.setTokenTimeout(settings.parameters().token());
         receiver.blockUnlisted(settings.blockUnlistedIps());
         monitor.configure(settings.knet(), nowNs);
         sessions.configure(settings, nowNs);

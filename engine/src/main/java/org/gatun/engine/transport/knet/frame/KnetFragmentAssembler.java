@@ -6,16 +6,24 @@ import org.gatun.natives.memory.SegmentView;
 
 /**
  * Reassembles one peer's fragmented messages. Fragments may arrive in any order, and all but the last have the same
- * length. An incomplete message may be dropped once {@value #MAX_INCOMPLETE_MESSAGES} later ones have begun, and is then
- * left to Totem's retransmission. Not thread-safe.
+ * length. An incomplete message may be dropped for a later one, and is then left to Totem's retransmission.
+ *
+ * <p>Half of the slots give way to later messages, so lost fragments block nothing. The other half take the overflow, and
+ * keep it for a minimum time. Otherwise no message would complete while a path delays fragments by their size:
+ * retransmissions would displace each message before its late fragments arrive. Not thread-safe.
  */
 public final class KnetFragmentAssembler {
     /** Maximum number of incomplete messages. */
     public static final int MAX_INCOMPLETE_MESSAGES = 32;
 
+    private static final int FIRST_OVERFLOW_SLOT = MAX_INCOMPLETE_MESSAGES / 2;
+    /** A number that is further behind the newest belongs to another key or process. */
+    private static final long MAX_LATE_DISTANCE = 1 << 16;
+
     private final SegmentAllocator memory;
     private final Message[] messages = new Message[MAX_INCOMPLETE_MESSAGES];
     private long startOrder;
+    private long newestNumber;
     private SegmentView completed;
 
     /**
@@ -30,14 +38,21 @@ public final class KnetFragmentAssembler {
     /**
      * Adds the fragment in a data frame.
      *
-     * @param number identifies the message, and is never reused
+     * @param number identifies the message, ascends, and is never reused
      * @param frame the header of the frame
      * @param length the length of its payload in bytes, at least 1
+     * @param keepNs the minimum time for which an overflow slot keeps its message
      * @return the length of the completed message, available from {@link #completed()} until the next call; 0 if the
      *     message is incomplete or the fragment is invalid
      */
     public int add(
-            final long number, final byte[] frame, final SegmentView payload, final long offset, final int length) {
+            final long number,
+            final byte[] frame,
+            final SegmentView payload,
+            final long offset,
+            final int length,
+            final long keepNs,
+            final long nowNs) {
         final int fragments = frame[KnetFrame.FRAGMENTS] & 0xff;
         final int fragment = frame[KnetFrame.FRAGMENT] & 0xff;
         if (fragments > KnetFrame.FRAGMENTS_MAX || fragment < 1 || fragment > fragments) {
@@ -45,7 +60,10 @@ public final class KnetFragmentAssembler {
         }
         Message message = find(number);
         if (message == null) {
-            message = begin(number, fragments, frame);
+            message = takeSlot(number, keepNs, nowNs);
+            message.begin(number, fragments, frame);
+            message.startOrder = startOrder++;
+            message.startNs = nowNs;
         }
         if (!message.add(fragment, frame, payload, offset, length) || message.missing > 0) {
             return 0;
@@ -56,6 +74,7 @@ public final class KnetFragmentAssembler {
 
     /** Drops all incomplete messages but keeps their buffers. */
     public void clear() {
+        newestNumber = 0;
         for (final Message message : messages) {
             if (message != null) {
                 message.missing = 0;
@@ -78,22 +97,29 @@ public final class KnetFragmentAssembler {
     }
 
     /**
-     * Starts a message in the first slot that is free or holds an expired message, which minimizes the number of
-     * buffers. If all slots are in use, the oldest message has expired.
+     * Returns the first slot that is free or holds an expired message, which minimizes the number of buffers. If there is
+     * none, returns that of the oldest message outside the overflow slots.
      */
-    private Message begin(final long number, final int fragments, final byte[] frame) {
-        int slot = 0;
-        while (messages[slot] != null
-                && messages[slot].missing > 0
-                && startOrder - messages[slot].startOrder < MAX_INCOMPLETE_MESSAGES) {
-            slot++;
+    private Message takeSlot(final long number, final long keepNs, final long nowNs) {
+        // A late fragment may be the rest of a dropped message, which would occupy an overflow slot in vain.
+        final boolean isLate = Long.compareUnsigned(newestNumber - number, MAX_LATE_DISTANCE) < 0;
+        newestNumber = isLate ? newestNumber : number;
+        int oldest = 0;
+        for (int slot = 0; slot < (isLate ? FIRST_OVERFLOW_SLOT : messages.length); slot++) {
+            if (messages[slot] == null) {
+                messages[slot] = new Message(memory);
+            }
+            final Message message = messages[slot];
+            final boolean isOverflow = slot >= FIRST_OVERFLOW_SLOT;
+            final boolean hasExpired = isOverflow
+                    ? nowNs - message.startNs >= keepNs
+                    : startOrder - message.startOrder >= MAX_INCOMPLETE_MESSAGES;
+            if (message.missing == 0 || hasExpired) {
+                return message;
+            }
+            oldest = !isOverflow && message.startOrder < messages[oldest].startOrder ? slot : oldest;
         }
-        if (messages[slot] == null) {
-            messages[slot] = new Message(memory);
-        }
-        messages[slot].begin(number, fragments, frame);
-        messages[slot].startOrder = startOrder++;
-        return messages[slot];
+        return messages[oldest];
     }
 
     /** A partially received message. */
@@ -104,6 +130,7 @@ public final class KnetFragmentAssembler {
         /** The order in which this message was started, used for eviction. */
         private long startOrder;
 
+        private long startNs;
         private int fragments;
         private int missing;
         private byte method;

@@ -2,6 +2,7 @@ package org.gatun.engine.transport.knet.frame;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
@@ -17,8 +18,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KnetFragmentAssemblerTest {
+    private static final long KEEP_NS = 1_000_000_000;
+
     private final KnetFragmentAssembler reassembly = new KnetFragmentAssembler(Arena.ofAuto());
     private final Random random = new Random(1);
+    private long nowNs;
 
     @ParameterizedTest
     @CsvSource({"2, 100, 100", "2, 100, 1", "3, 1446, 1108", "254, 258, 258", "47, 1397, 1"})
@@ -72,6 +76,27 @@ class KnetFragmentAssemblerTest {
         assertEquals(20, add(KnetFragmentAssembler.MAX_INCOMPLETE_MESSAGES + 1, 2, 2, bytes, 0, 10));
     }
 
+    /** Lost fragments first fill all slots. Then each message's second fragment is many messages late. */
+    @ParameterizedTest
+    @CsvSource({"1, 40", "2, 40", "1, 1000", "2, 1001"})
+    void shouldCompleteMessagesHoweverManyOvertakeTheirFragments(final int earlyFragment, final int distance) {
+        final byte[] bytes = new byte[10];
+        for (int number = 1; number < 100; number++) {
+            add(number, 2, 1, bytes, 0, 10);
+        }
+        add(100, 2, 1, bytes, 0, 10);
+        assertEquals(20, add(100, 2, 2, bytes, 0, 10));
+        nowNs += KEEP_NS;
+        int completed = 0;
+        for (int i = 1; i <= 12 * distance; i++) {
+            add(100 + i, 2, earlyFragment, bytes, 0, 10);
+            if (i > distance && add(100 + i - distance, 2, 3 - earlyFragment, bytes, 0, 10) > 0) {
+                completed++;
+            }
+        }
+        assertTrue(completed >= 10 * KnetFragmentAssembler.MAX_INCOMPLETE_MESSAGES / 2, completed + " messages");
+    }
+
     /** Allocating a buffer for every slot would take 2 MiB per peer. */
     @Test
     void shouldReuseOneBufferForConsecutiveMessages() {
@@ -109,6 +134,6 @@ class KnetFragmentAssemblerTest {
         final byte[] frame = new byte[KnetFrame.PAYLOAD];
         frame[KnetFrame.FRAGMENTS] = (byte) count;
         frame[KnetFrame.FRAGMENT] = (byte) fragment;
-        return reassembly.add(number, frame, NativeBytes.copyOf(message), offset, length);
+        return reassembly.add(number, frame, NativeBytes.copyOf(message), offset, length, KEEP_NS, nowNs);
     }
 }

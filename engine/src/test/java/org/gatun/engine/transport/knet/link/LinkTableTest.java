@@ -37,7 +37,7 @@ class LinkTableTest {
         frame[KnetFrame.FRAGMENT] = 1;
         for (final KnetPeer peer : table.peers()) {
             for (int number = 1; number <= KnetFragmentAssembler.MAX_INCOMPLETE_MESSAGES; number++) {
-                assertEquals(0, peer.reassembly.add(number, frame, payload, 0, 1));
+                assertEquals(0, peer.reassembly.add(number, frame, payload, 0, 1, 1, 0));
             }
         }
     }
