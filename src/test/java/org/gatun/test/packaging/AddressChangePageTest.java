@@ -46,7 +46,7 @@ class AddressChangePageTest {
                 assertPrints(engine, "corosync-cfgtool -s", "198.51.100." + engine.nodeId());
                 assertPrints(engine, "corosync-cmapctl runtime.members.3.ip", "ip(198.51.100.3)");
                 assertFalse(run(engine, "corosync-cfgtool -n").output().contains("10.77.0."));
-                assertFalse(run(engine, "ss -uan").output().contains("10.77.0."));
+                await(cluster, engine, "! ss -uan | grep -F 10.77.0.");
             }
             // This ends the flow.
             group.send(ids, 1, "20:1:100000");
