@@ -115,6 +115,19 @@ class IpcServerTest {
 
     @ParameterizedTest
     @EnumSource(IpcTransportType.class)
+    void shouldKnowWhetherTheClientHasReadItsEvents(final IpcTransportType transport) throws IpcException {
+        try (TestServer server = new TestServer(transport);
+                IpcClient client = server.connect()) {
+            requestEvents(client, 2, 10);
+            final IpcConnection connection = server.connections.getFirst();
+            assertTrue(server.call(connection::hasUnreadEvents));
+            takeEvents(client, 2, 10);
+            assertFalse(server.call(connection::hasUnreadEvents));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(IpcTransportType.class)
     void shouldDisconnectSlowClientThatExceedsQueueLimit(final IpcTransportType transport) throws IpcException {
         final IpcEndpoint endpoint = IpcEndpoint.abstractNames().withNames("", "-x");
         try (TestServer server = new TestServer(transport, endpoint, 1_000_000);

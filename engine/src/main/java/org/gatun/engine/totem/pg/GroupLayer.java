@@ -203,7 +203,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
 
     @Override
     public long stayAloneIfEvicted() {
-        return !isQuorate && servicesRingId.equals(ring.ringId()) ? ring.stayAloneIfEvicted() : 0;
+        return !isQuorate && ring.ringId().equals(servicesRingId) ? ring.stayAloneIfEvicted() : 0;
     }
 
     @Override
