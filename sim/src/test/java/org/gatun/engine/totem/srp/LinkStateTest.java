@@ -107,6 +107,70 @@ final class LinkStateTest {
         }
     }
 
+    /** A working ring tolerates the same outage, and C corosync restarts its consensus timeout when it fails node 2. */
+    @ParameterizedTest
+    @ValueSource(strings = {"1-3", "3-1", "1-3 3-1"})
+    void shouldTolerateAnOutageThatBeginsWhileNodesWaitForASilentMember(final String directions) {
+        for (int startMs = 4400; startMs < 7500; startMs += 800) {
+            try (ScriptedRing cluster = ring(3)) {
+                cluster.loss = cut("1-2 2-1 2-3 3-2");
+                cluster.run(startMs);
+                final Predicate<ScriptedRing.Hop> silentMember = cluster.loss;
+                cluster.loss = silentMember.or(cut(directions));
+                cluster.run(timeoutMs(cluster) - 2 * cluster.node(1).parameters.tokenRetransmit());
+                cluster.loss = silentMember;
+                cluster.run(MINUTE);
+                assertViews(cluster, 1, "1 3");
+                assertViews(cluster, 3, "1 3");
+            }
+        }
+    }
+
+    @Test
+    void shouldTolerateAnOutageThatBeginsWhileASlowRingForms() {
+        try (ScriptedRing cluster = ring(3)) {
+            cluster.loss = hop -> hop.type() == TotemHeader.ORF_TOKEN;
+            cluster.run(cluster.node(1).parameters.token() + 1500);
+            cluster.loss = cut("1-3 3-1 2-3 3-2");
+            cluster.run(timeoutMs(cluster) - 2 * cluster.node(1).parameters.tokenRetransmit());
+            cluster.loss = hop -> false;
+            cluster.run(MINUTE);
+            cluster.nodes.forEach(node -> assertViews(cluster, node.id, "1 2 3"));
+        }
+    }
+
+    /** Node 5 is cut off at any time around the moment at which the others notice that node 4 is silent. */
+    @Test
+    void shouldDropQuorumInTimeWhenTwoNodesAreCutOffWhileARingForms() {
+        for (int delayMs = 800; delayMs < 1400; delayMs += 45) {
+            try (ScriptedRing cluster = ring(5)) {
+                cluster.loss = hop -> hop.type() == TotemHeader.ORF_TOKEN;
+                cluster.run(cluster.node(1).parameters.token() + 1500);
+                cluster.loss = hop -> hop.from() == 4 || hop.to().id == 4;
+                cluster.run(delayMs);
+                cluster.loss = hop -> hop.from() >= 4 || hop.to().id >= 4;
+                cluster.runUntil("a ring of three", MINUTE, all -> all.node(1).operational(1, 2, 3));
+                cluster.runUntil(
+                        "node 5 alone",
+                        cluster.node(1).parameters.hold(),
+                        all -> all.node(5).operational(5));
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepAMinorityTogetherWhenASecondMemberFallsSilent() {
+        for (int startMs = 4000; startMs < 7500; startMs += 800) {
+            try (ScriptedRing cluster = ring(4)) {
+                cluster.loss = hop -> hop.from() == 4 || hop.to().id == 4;
+                cluster.run(startMs);
+                cluster.loss = hop -> hop.from() >= 3 || hop.to().id >= 3;
+                cluster.run(MINUTE);
+                assertViews(cluster, 1, "1 2");
+            }
+        }
+    }
+
     @Test
     void shouldChooseTheCliqueWithMoreVotesOverTheOneWithMoreNodes() {
         try (ScriptedRing cluster = ring(4, new RingSettings().withVotes(4, 3))) {

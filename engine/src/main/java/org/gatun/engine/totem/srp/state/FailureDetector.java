@@ -70,6 +70,8 @@ public final class FailureDetector {
         private long twoWayNs;
         /** When the link to this peer was last usable in both directions. */
         private long usableNs;
+        /** When it was last usable while both ends heard the same members. A node's fault begins with its first bad link. */
+        private long faultlessNs;
         /** When two processes were last seen to use the node id. */
         private long duplicateNs;
 
@@ -203,6 +205,9 @@ public final class FailureDetector {
         if (peer.status.isAtLeast(PeerStatus.USABLE) && outgoing.isAtLeast(PeerStatus.USABLE)) {
             peer.usableNs = nowNs;
             peer.twoWayNs = nowNs;
+            if (hearsSameMembers(probe, nowNs)) {
+                peer.faultlessNs = nowNs;
+            }
         } else if (outgoing == PeerStatus.SILENT) {
             // The peer reports silence only some time after it began.
             peer.twoWayNs = nowNs - Math.max(nowNs - peer.twoWayNs, silenceNs());
@@ -210,6 +215,18 @@ public final class FailureDetector {
             peer.twoWayNs = nowNs;
         }
         return peer.status != before;
+    }
+
+    private boolean hearsSameMembers(final LinkStateAdvertisement probe, final long nowNs) {
+        for (int i = 0; i < ring.members().size(); i++) {
+            final int nodeId = ring.members().get(i);
+            if (nodeId != ring.myId
+                    && nodeId != probe.origin()
+                    && (status(nodeId, nowNs) == PeerStatus.SILENT) != (probe.status(nodeId) == PeerStatus.SILENT)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
@@ -303,6 +320,7 @@ public final class FailureDetector {
             peer.joinNs = peer.heardNs;
             peer.twoWayNs = peer.heardNs;
             peer.usableNs = peer.heardNs;
+            peer.faultlessNs = peer.heardNs;
             peers.put(nodeId, peer);
         }
         return peer;
@@ -389,21 +407,34 @@ public final class FailureDetector {
     /** Returns the time until the peer has been silent for too long; zero or less if it has. */
     public long untilSilenceTimeoutNs(final int nodeId, final long nowNs) {
         final Peer peer = peers.get(nodeId);
-        return untilTimeoutNs(peer == null ? timeoutsStartNs : peer.twoWayNs, nowNs);
+        return untilTimeoutNs(peer, peer == null ? timeoutsStartNs : peer.twoWayNs, nowNs);
     }
 
     /** Returns the time until the peer's link has been lossy or silent for too long; zero or less if it has. */
     public long untilLossTimeoutNs(final int nodeId, final long nowNs) {
         final Peer peer = peers.get(nodeId);
-        return untilTimeoutNs(peer == null ? timeoutsStartNs : peer.usableNs, nowNs);
+        return untilTimeoutNs(peer, peer == null ? timeoutsStartNs : peer.usableNs, nowNs);
     }
 
-    private long untilTimeoutNs(final long lastGoodNs, final long nowNs) {
-        return Math.max(timeoutNs() - (nowNs - timeoutsStartNs), faultTimeoutNs() - (nowNs - lastGoodNs));
+    private long untilTimeoutNs(final Peer peer, final long lastGoodNs, final long nowNs) {
+        final long linkFaultNs = nowNs - lastGoodNs;
+        final long nodeFaultNs = peer == null ? linkFaultNs : Math.max(linkFaultNs, nowNs - peer.faultlessNs);
+        return Math.max(
+                timeoutNs() - (nowNs - timeoutsStartNs),
+                Math.max(faultTimeoutNs() - linkFaultNs, nodeFaultTimeoutNs() - nodeFaultNs));
     }
 
     /**
-     * Returns how long a fault that begins during a gather must last. C corosync allows a consensus timeout. That can
+     * Returns how long the fault of a node must last, whatever has ended the ring. That is as long as in a working ring,
+     * whose last token can precede a fault by one retransmission period. This period also lets a minority form its ring
+     * before the fencing deadline.
+     */
+    private long nodeFaultTimeoutNs() {
+        return timeoutNs() - ring.parameters().tokenRetransmit() * NANOS_PER_MS;
+    }
+
+    /**
+     * Returns how long the fault of each link must last. C corosync allows a consensus timeout. That can
      * be less than the longest tolerated outage appears to last, as the link has to recover and be rated afterwards.
      */
     private long faultTimeoutNs() {
