@@ -46,11 +46,11 @@ final class FailedToReceiveTest {
     }
 
     @Test
-    void shouldSurviveALossShorterThanTheTokenTimeout() {
+    void shouldSurviveALossShorterThanTokenPlusConsensus() {
         try (ScriptedRing cluster = ringWithMcastLoss(false, 2500)) {
             final ScriptedNode victim = cluster.node(3);
             final long visitsBefore = victim.statistic("srp.orf_token_rx");
-            runBusy(cluster, victim.parameters.token() - 50);
+            runBusy(cluster, LinkStateTest.timeoutMs(cluster) - 50);
             assertTrue(
                     victim.statistic("srp.orf_token_rx") - visitsBefore > 2 * 2500, "an all-Gatun ring is not paced");
             assertRecoversInTheSameRing(cluster);
@@ -59,10 +59,10 @@ final class FailedToReceiveTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldFailToReceiveAtTheTokenTimeout(final boolean mixed) {
+    void shouldFailToReceiveAfterTokenPlusConsensus(final boolean mixed) {
         try (ScriptedRing cluster = ringWithMcastLoss(mixed, 2500)) {
             final ScriptedNode victim = cluster.node(3);
-            runBusy(cluster, victim.parameters.token() - 10);
+            runBusy(cluster, LinkStateTest.timeoutMs(cluster) - 10);
             assertFalse(victim.failedToReceive);
             runBusy(cluster, 30);
             assertTrue(victim.failedToReceive);

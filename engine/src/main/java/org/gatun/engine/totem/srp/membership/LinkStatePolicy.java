@@ -319,11 +319,18 @@ final class LinkStatePolicy {
 
     /** Returns true if this node receives the probes of a majority, counting itself, but not those of every member. */
     boolean isOnlyAMinoritySilent(final long nowNs) {
-        final int[] heard = Arrays.stream(ring.newMembers().toArray())
-                .filter(nodeId -> nodeId == ring.myId || detector.status(nodeId, nowNs) != PeerStatus.SILENT)
-                .toArray();
         final TotemParameters p = ring.parameters();
-        return heard.length < ring.newMembers().size() && p.isMajority(p.votesOf(heard));
+        boolean isAnySilent = false;
+        long heardVotes = 0;
+        for (int i = 0; i < ring.newMembers().size(); i++) {
+            final int nodeId = ring.newMembers().get(i);
+            if (nodeId == ring.myId || detector.status(nodeId, nowNs) != PeerStatus.SILENT) {
+                heardVotes += p.votesOf(nodeId);
+            } else {
+                isAnySilent = true;
+            }
+        }
+        return isAnySilent && p.isMajority(heardVotes);
     }
 
     /**

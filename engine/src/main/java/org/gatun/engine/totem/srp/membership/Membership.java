@@ -280,6 +280,15 @@ public final class Membership {
     }
 
     /**
+     * Returns whether to call {@link #failedToReceive} for a message that has been missing for at least the token timeout.
+     * If that would exclude this node, it waits for token + consensus, like any other exclusion.
+     */
+    public boolean endsStalledRing(final long missingMs, final long nowNs) {
+        return missingMs * 1_000_000L >= detector.timeoutNs()
+                || usesLinkState() && linkState.isOnlyAMinoritySilent(nowNs);
+    }
+
+    /**
      * Ends a ring whose messages do not arrive. If only a minority is silent, link state excludes it. Otherwise the
      * fault counts as this node's. It gives up its quorum before the others continue with a majority. If they have none,
      * it may be quorate alone, and waits for their agreement, as in C corosync.

@@ -317,7 +317,7 @@ public final class TokenHandler implements OrfTokenSource {
         }
         // Require elapsed time as well as a visit count: a busy ring uses up the visits in a fraction of the token
         // timeout, and no shorter outage may evict a node.
-        return aruCount > p.failRecvConst() && missingMs >= p.token();
+        return aruCount > p.failRecvConst() && missingMs >= p.token() && membership.endsStalledRing(missingMs, nowNs);
     }
 
     /** Returns whether this node needs the token to keep rotating, and to number the messages. */
