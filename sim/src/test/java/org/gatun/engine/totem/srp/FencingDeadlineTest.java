@@ -286,6 +286,25 @@ final class FencingDeadlineTest {
         }
     }
 
+    /** Early retransmissions would end the burst towards the C node first, which then sends only its slow commit token. */
+    @Test
+    void shouldNotSplitAMixedPairThatLosesTheSameBurstInEachDirection() {
+        try (ScriptedRing cluster = new ScriptedRing(2, new RingSettings().with("token", 1000))) {
+            cluster.node(1).capabilities.clear();
+            cluster.form(1, 2);
+            cluster.node(2).ring.updateQuorumRule(new Majority(2, 1));
+            cluster.node(2).send(1);
+            cluster.run(2000);
+            cluster.nodes.forEach(node -> node.views.clear());
+            final int[] packets = new int[3];
+            cluster.loss = hop -> packets[hop.from()]++ < 20;
+            cluster.node(2).send(2);
+            cluster.run(10_000);
+            cluster.nodes.forEach(node -> node.views.forEach(view -> assertEquals(List.of(1, 2), view.members())));
+            assertTrue(cluster.node(1).events.contains("2:2"));
+        }
+    }
+
     /** In a {@code two_node} cluster each node is quorate alone, so the survivor may be fencing this one. */
     @Test
     void shouldReportAnEvictionEvenIfItIsQuorateAlone() {

@@ -495,11 +495,17 @@ public final class TokenHandler implements OrfTokenSource {
         return aruCount > 0 && !ring.hasCMember();
     }
 
-    /** With a C member, early retransmissions must not disturb a recovery, or the delays of {@link #delayMs}. */
+    /**
+     * With a C member, early retransmissions must not disturb a recovery, or the delays of {@link #delayMs}. They can also
+     * end a burst of loss in one direction only, which splits the ring. That must not happen if both sides would be quorate.
+     */
     private boolean mayRetransmitEarly() {
         final boolean mayBeDelayed = aruCount >= ring.parameters().failRecvConst() / 2;
         return ring.successor() != ring.myId
-                && (!ring.hasCMember() || ring.state() == RingState.OPERATIONAL && !mayBeDelayed);
+                && (!ring.hasCMember()
+                        || ring.state() == RingState.OPERATIONAL
+                                && !mayBeDelayed
+                                && !ring.quorumRule().allowsDisjointQuorums());
     }
 
     /**
