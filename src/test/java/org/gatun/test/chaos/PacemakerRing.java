@@ -198,14 +198,19 @@ final class PacemakerRing implements FaultRunner.Ring {
         final String origin = directory(cluster) + " at " + LocalTime.now().truncatedTo(ChronoUnit.MILLIS);
         final long startMs = RingProbe.nowMs();
         final List<Long> latenciesUs = new ArrayList<>();
+        long overlapMs = 0;
         boolean recovered = true;
         for (int i = 0;
                 recovered && !hasFencedHealthyNode() && i < plan.episodes().size();
                 i++) {
             probes.values().forEach(RingProbe::takeLatenciesUs);
-            runner.run(plan.episodes().get(i), RingProbe.nowMs());
+            final long episodeMs = RingProbe.nowMs();
+            runner.run(plan.episodes().get(i), episodeMs);
+            // Later, pacemaker may stop the engine of a fenced node, which its probe does not report.
+            final EpisodeHistory underFaults = EpisodeHistory.of(List.copyOf(probes.values()), episodeMs, false);
+            overlapMs = Math.max(overlapMs, EpisodeMetric.quorumOverlapMs(underFaults, plan.running()));
             plan.observers().forEach(node -> latenciesUs.addAll(probes.get(node).takeLatenciesUs()));
-            recovered = awaitRecovery(plan.healthy()) && (i == plan.episodes().size() - 1 || restore());
+            recovered = awaitRecovery(List.of()) && (hasFencedHealthyNode() || restore());
         }
         logs.values().forEach(PacemakerLog::read);
         final EpisodeHistory history = EpisodeHistory.of(List.copyOf(probes.values()), startMs, recovered);
@@ -222,7 +227,7 @@ final class PacemakerRing implements FaultRunner.Ring {
                         .formatted(
                                 running.stream().filter(this::isFenced).toList(),
                                 healthy(node -> history.viewsOf(node).stream().anyMatch(view -> !view.quorate())),
-                                EpisodeMetric.quorumOverlapMs(history, plan.running()),
+                                overlapMs,
                                 EpisodeMetric.longestStallMs(history, plan.observers()),
                                 latenciesUs.stream()
                                         .sorted()

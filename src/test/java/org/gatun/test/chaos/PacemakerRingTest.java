@@ -33,7 +33,13 @@ final class PacemakerRingTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"RESET_IN_BARE_QUORUM"})
+    @EnumSource(
+            names = {
+                "RESET_IN_BARE_QUORUM",
+                "REPLACEMENT_IN_BARE_QUORUM",
+                "OUTAGE_IN_GATHER",
+                "TOKEN_WITHOUT_MULTICASTS"
+            })
     void shouldHarmNoHealthyNode(final PacemakerScenario scenario) {
         final Outcome outcome =
                 PacemakerRing.run(scenario.plan(), scenario.plan().mix());

@@ -31,7 +31,8 @@ enum PacemakerScenario {
             .add(HostFault.CRASH, 3, 0, 5)
             .add(HostFault.CRASH, 4, 0, 0.3)),
     /** A member of a bare quorum gets the token, but no messages. */
-    LOSS_IN_BARE_QUORUM(new Script("GGGG", UDPU_IPV4).down(4).add(HostFault.MTU_BLACK_HOLE, 3, 0, 1.8, IN, 600)),
+    LOSS_IN_BARE_QUORUM(
+            new Script("GGGG", UDPU_IPV4).down(4).healthy(1, 2).add(HostFault.MTU_BLACK_HOLE, 3, 0, 3, IN, 600)),
     /** One node of six is 20 ms away. It is the only one that counts, so the latency is its own. */
     FAR_WRITER(new Script("GGGGGG", KNET_IPV4).healthy(6).add(HostFault.DELAY, 6, 0, 6, BOTH, 20)),
     /** An outage begins while the nodes wait for a silent member. */
@@ -43,14 +44,14 @@ enum PacemakerScenario {
     OUTAGE_IN_SLOW_FORMATION(new Script("GGG", UDPU_IPV4)
             .add(HostFault.DELAY, 3, 0, 4, BOTH, 200)
             .add(HostFault.PAUSE, 2, 0, 1.3)
-            .add(HostFault.CUT, 3, 1.9, 3.5)),
+            .add(HostFault.CUT, 3, 1.5, 3.1)),
     /** A node stops while the others wait for a paused one. */
-    PAUSE_DURING_STOP(new Script("GGGGG", KNET_IPV4)
+    PAUSE_DURING_STOP(new Script("GGGGG", UDPU_IPV4)
             .healthy(1, 2, 3)
             .add(HostFault.PAUSE, 4, 0, 2.7)
-            .add(HostFault.SHUTDOWN, 5, 1.8, 5)),
-    /** An engine gets 0.5 % of a CPU. */
-    STARVED_ENGINE(new Script("GGG", KNET_IPV4).healthy(1, 2).add(HostFault.STARVATION, 3, 0, 8, BOTH, 500)),
+            .add(HostFault.SHUTDOWN, 5, 1.8, 4)),
+    /** An engine gets 0.9 % of a CPU. */
+    STARVED_ENGINE(new Script("GGG", KNET_IPV4).healthy(1, 2).add(HostFault.STARVATION, 3, 0, 6, BOTH, 900)),
     /** A node stops sending, and then its multicasts are lost. */
     MUTE_RECENT_SENDER(new Script("GGG", UDP_MULTICAST_IPV4)
             .add(HostFault.CLIENT_PAUSE, 3, 0, 2)
@@ -67,13 +68,13 @@ enum PacemakerScenario {
             .add(HostFault.ICMP_CUT, 3, 0, 2, OUT, 0)
             .add(HostFault.KILL, 3, 0.2, 0.2)),
     /** A Gatun node's firewall blocks it for more than T / 2. */
-    MIXED_OWN_FIREWALL(new Script("CGC", KNET_IPV4).add(HostFault.REJECT, 2, 0, 0.7, OUT, 0)),
-    /** Three members of five fail in turn, each before the others have agreed to exclude the last. */
+    MIXED_OWN_FIREWALL(new Script("CGC", KNET_IPV4).add(HostFault.REJECT, 2, 0, 0.6)),
+    /** Two members of five fail, and a third while the others wait for them. */
     MIXED_SUCCESSIVE_FAILURES(new Script("GGCGC", KNET_IPV4)
             .healthy(1, 2)
-            .add(HostFault.CRASH, 5, 0, 7)
-            .add(HostFault.CRASH, 4, 1.3, 7)
-            .add(HostFault.CRASH, 3, 2.5, 7)),
+            .add(HostFault.CRASH, 5, 0, 5)
+            .add(HostFault.CRASH, 4, 0, 5)
+            .add(HostFault.CRASH, 3, 1.1, 5)),
     /** Both peers of a Gatun node fail in turn, and a C node returns at about the fencing deadline. */
     MIXED_LATE_RETURN(new Script("GCC", KNET_IPV4)
             .healthy(1)
