@@ -178,6 +178,18 @@ final class AddressChangeTest {
     }
 
     @Test
+    void shouldFallBackFromANetworkThatLosesOnlyLongPackets() {
+        start();
+        reloadAll(NEW);
+        assertUses(NEW);
+        final Random random = new Random(1);
+        isLost = datagram -> to(datagram).startsWith("10.0.1.") && datagram.bytes().length > 1000;
+        isLost = isLost.and(_ -> random.nextInt(100) < 60);
+        run(1500);
+        assertUses(OLD);
+    }
+
+    @Test
     void shouldMoveToANetworkThatIsLessLossy() {
         totem = "";
         start();

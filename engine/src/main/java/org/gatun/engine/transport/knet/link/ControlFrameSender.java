@@ -97,7 +97,8 @@ public final class ControlFrameSender {
 
     /**
      * Sends a challenge or an answer of a {@link PathMigration}, in knet's format because the peer may have no session. A
-     * challenge has the size that data frames will have on the new path before any path MTU discovery.
+     * challenge has the size of data frames, because a damaged network loses long packets first. Until the link has
+     * moved to the path, that is the size before any path MTU discovery.
      */
     SendResult sendOnPath(final PeerLink link, final PathMigration.Path path, final byte kind, final long nonce) {
         putPing(link, kind, sequence, 0);
@@ -105,7 +106,8 @@ public final class ControlFrameSender {
         KnetFrame.putLong(frame, KnetFrame.NONCE, nonce);
         int length = KnetFrame.PING_LENGTH;
         if (kind == KnetFrame.PATH_CHALLENGE) {
-            length += keys.inUse().payloadOf(link.mtu.isFixed() ? link.mtu.length() : PathMtuDiscovery.DATAGRAM_MIN);
+            final boolean isMtuKnown = link.mtu.isFixed() || link.migration.hasMovedTo(path);
+            length += keys.inUse().payloadOf(isMtuKnown ? link.mtu.length() : PathMtuDiscovery.DATAGRAM_MIN);
             Arrays.fill(frame, KnetFrame.PING_LENGTH, length, (byte) 0);
         } else {
             KnetFrame.putHeader(frame, KnetFrame.PONG, nodeId);

@@ -173,6 +173,10 @@ public final class PathMigration {
         return isLocal && isRemote ? localKey + " and " + peerKey : isLocal ? localKey : peerKey;
     }
 
+    boolean hasMovedTo(final Path path) {
+        return path == configured && path == current;
+    }
+
     boolean holds(final LinkSocket socket) {
         return paths.stream().anyMatch(path -> path.socket == socket);
     }
@@ -326,8 +330,7 @@ public final class PathMigration {
         final long nonce = KnetFrame.getLong(frame, KnetFrame.NONCE);
         if (isPing) {
             isShared |= path == configured;
-            final boolean hasMoved = path == configured && path == current;
-            control.sendOnPath(link, path, hasMoved ? KnetFrame.PATH_IN_USE : KnetFrame.PATH_OPEN, nonce);
+            control.sendOnPath(link, path, hasMovedTo(path) ? KnetFrame.PATH_IN_USE : KnetFrame.PATH_OPEN, nonce);
         } else if (nonce == nonce(control)) {
             path.hasAnswered = true;
             answerNs = Math.min(answerNs, nowNs);
