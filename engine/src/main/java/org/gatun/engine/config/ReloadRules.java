@@ -86,7 +86,8 @@ public final class ReloadRules {
         if (conditions.isGatunOnly && !cutOff.isEmpty()) {
             throw refusal(
                     "New config removes every link on which " + node(cutOff.getFirst()) + " is reachable",
-                    "Add or repair another link first, and wait until it is connected");
+                    "Add or repair another link first, and wait until it is connected. Other nodes may have taken"
+ + " the file, so restore the old one and reload");
         }
     }
 
@@ -142,7 +143,7 @@ public final class ReloadRules {
         }
         for (int link = 0; link < NodelistReader.LINKS_MAX; link++) {
             final InetAddress address = entry.addresses().get(link);
-            if (address != null && address.equals(other.addresses().get(link))) {
+            if (address != null && other.addresses().contains(address)) {
                 return entry.addressKey(link);
             }
         }

@@ -23,7 +23,8 @@ import org.gatun.sim.plan.ClusterPlan;
  *
  * <p>A node may also <em>carry</em> the last messages of a ring into the next quorate one, if it has never lost its quorum,
  * no member knows of a quorate ring in between, and it has all that any client has received with quorum. Its clients then
- * have the latest state. Not thread-safe.
+ * have the latest state. The last condition is waived if a member has crashed: it may have been the one that the quorum of
+ * such a message had in common with the next. Not thread-safe.
  */
 public final class UniformDeliveryChecker {
     /** The first line of the error for a violation. */
@@ -60,6 +61,8 @@ public final class UniformDeliveryChecker {
     private final Map<ProcessId, Client> clients = new HashMap<>();
     private final Map<MessageId, Message> messages = new LinkedHashMap<>();
     private final Set<RingId> mixedRings = new HashSet<>();
+    /** The sequence number of the last quorate ring of each engine that has stopped. */
+    private final Set<Long> crashedRings = new HashSet<>();
     /** By node, the sequence numbers of the rings that its running engine has reported as quorate. */
     private final Map<Integer, TreeSet<Long>> quorateRings = new HashMap<>();
     /** For each quorate node, the last earlier quorate ring that a member of its ring knew; 0 after a loss of quorum. */
@@ -98,6 +101,9 @@ public final class UniformDeliveryChecker {
 
     /** Records that an engine has stopped, and so has forgotten its rings. */
     public void onStop(final int node) {
+        if (!quorateRingsOf(node).isEmpty()) {
+            crashedRings.add(quorateRingsOf(node).last());
+        }
         quorateRings.remove(node);
         previousRings.remove(node);
     }
@@ -179,7 +185,7 @@ public final class UniformDeliveryChecker {
     }
 
     private boolean isCarried(final Message message) {
-        final boolean hasCrash = !message.group.stream().allMatch(member -> isAfter(client(member), message.ring));
+        final boolean hasCrash = crashedRings.contains(message.ring.id().sequence());
         return message.previousSeq == message.ring.id().sequence()
                 && (hasCrash
                         || messages.values().stream()

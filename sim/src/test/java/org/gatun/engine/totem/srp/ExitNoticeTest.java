@@ -106,7 +106,8 @@ final class ExitNoticeTest {
         COMMON_RING,
         /** Only node 3 reports the quorum of their ring, and writes. It then restarts again. */
         COMMON_WRITE,
-        QUORUM_AND_RESTART
+        QUORUM_AND_RESTART,
+        QUORUM_WITHOUT_RING_ID_FILES
     }
 
     @ParameterizedTest
@@ -119,6 +120,9 @@ final class ExitNoticeTest {
             cluster.loss = hop -> !shareRing || hop.from() == 1 || hop.to().id == 1;
             for (final ScriptedNode node : others) {
                 notify(cluster, node.exitNotice, 1);
+                if (interlude == Interlude.QUORUM_WITHOUT_RING_ID_FILES) {
+                    node.stored = 0;
+                }
                 node.start();
             }
             final int[] members = shareRing ? new int[] {2, 3} : new int[] {2};
@@ -126,7 +130,7 @@ final class ExitNoticeTest {
                     "their ring", timeoutMs(cluster), all -> all.node(2).operational(members));
             cluster.run(10);
             for (final ScriptedNode node : others) {
-                if (interlude == Interlude.QUORUM || interlude == Interlude.QUORUM_AND_RESTART) {
+                if (interlude != Interlude.NONE && !shareRing) {
                     node.ring.updateQuorumRule(new Majority(3, 0));
                 }
                 if (interlude == Interlude.QUORUM_AND_RESTART) {
@@ -143,7 +147,7 @@ final class ExitNoticeTest {
             }
             cluster.loss = hop -> false;
             assertEquals(
-                    interlude == Interlude.QUORUM || interlude == Interlude.COMMON_WRITE,
+                    interlude == Interlude.QUORUM || interlude == Interlude.COMMON_WRITE || interlude == Interlude.QUORUM_WITHOUT_RING_ID_FILES,
                     continuesAloneBefore(cluster, 1, 2, 3));
         }
     }

@@ -1,5 +1,6 @@
 package org.gatun.engine.totem.srp.membership;
 
+import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.NodeSet;
@@ -87,12 +88,13 @@ final class HeldMessages {
 
     /** A C member removes what the other members have written into the commit token, so only the votes can decide. */
     private boolean mayOthersHaveQuorum() {
-        final int[] others = ring.parameters().votes().keySet().stream()
-                .mapToInt(Integer::intValue)
-                .filter(nodeId -> !survivors.contains(nodeId))
-                .toArray();
-        return others.length == 0
-                || ring.parameters().isMajority(ring.parameters().votesOf(others));
+        final TotemParameters parameters = ring.parameters();
+        final NodeSet others = new NodeSet();
+        parameters.votes().keySet().forEach(others::add);
+        others.setDifference(others, survivors);
+        return parameters.votes().isEmpty()
+                || parameters.isMajority(parameters.votesOf(others.toArray()))
+                || ring.keepsQuorum(others);
     }
 
     /** Applies rules 1 and 3, and removes the restarted members from {@link #departed}. */
@@ -102,10 +104,13 @@ final class HeldMessages {
             final int i = token.members.indexOf(nodeId);
             final boolean isRival =
                     !survivors.contains(nodeId) && (token.oldSeq[i] == ringSeq || token.heldSeq[i] == ringSeq);
+            // A member that has lost its ring id file numbers its later rings from the start.
+            final boolean hasRenumbered = departed.contains(nodeId) && token.oldSeq[i] < ringSeq;
+            if (token.quorateSeq[i] > (hasRenumbered ? 0 : ringSeq) || hasLeftEarlier && isRival) {
+                return true;
+            }
             if (token.quorateSeq[i] < ringSeq) {
                 departed.remove(nodeId);
-            } else if (token.quorateSeq[i] > ringSeq || hasLeftEarlier && isRival) {
-                return true;
             }
         }
         return false;
