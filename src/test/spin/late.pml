@@ -3,15 +3,15 @@
  * no acknowledgement. Any of the other nodes may have delivered it. The client has one connection for quorum events and one
  * for messages, and reads either of them at any time.
  *
- * The node reports the loss of quorum from a ring of its own. It passes the write to the client when that has read the
- * report, and merges when the client has read the write.
+ * The node reports the loss of quorum to the client. It passes the write on when the client has read that report, and
+ * reports the quorum of the merged ring when the client has read the write.
  *
  * Checked:
  *   kept     if the client reads its write while it believes in the quorum, the majority has delivered the write
  *   once     no node delivers the write twice
  *
  * -DBUG_RELEASE_AT_ONCE  the node does not wait until the client has read the report
- * -DBUG_MERGE_AT_ONCE    it does not wait until the client has read the write
+ * -DBUG_QUORUM_AT_ONCE   it does not wait until the client has read the write
  * -DTIMEOUT              it may stop waiting, as it does after token + consensus. The write can then be lost.
  *
  * -DRESEND is the rejected alternative: the node merges at once, and sends the write again unless the commit token shows
@@ -55,7 +55,7 @@ active proctype Node() {
     AWAIT_READ(quorumEvents);
 #endif
     messageEvents ! true;
-#ifndef BUG_MERGE_AT_ONCE
+#ifndef BUG_QUORUM_AT_ONCE
     AWAIT_READ(messageEvents);
 #endif
     quorumEvents ! true

@@ -32,22 +32,23 @@
  * -DBUG_NOT_OWED               it keeps them, but marks none as owed
  * -DBUG_OWED_NOT_MERGED        a node ignores the owed mark on a recovered frame that it already has
  * -DBUG_EVENTS_NOT_HELD        a group without quorum passes all messages to its clients when it installs the ring
- * -DBUG_MERGE_AT_ONCE          a node that holds events does not form a ring of its own before it merges
+ * -DBUG_MERGE_AT_ONCE          a node that holds events reports no loss of quorum when it merges
  * -DBUG_PROOF_WITHOUT_INSTALL  an aborted recovery of a quorum counts as proof although no member has installed the ring
  * -DBUG_STALE_PROOF            the proof also covers the frames that a node keeps from a later recovery
  *
  * -DHALF_IS_QUORATE lets half of the nodes report quorum, as two_node and a quorum device do. Uniform delivery then fails,
  * although a node still waits for a majority of holders.
  *
- * -DMERGES replaces the recoveries, and checks when nodes that hold events may merge without a ring of their own. The last
+ * -DMERGES replaces the recoveries, and checks when nodes that hold events may pass them on with quorum. The last
  * DOWN nodes are not in the first ring. Any nodes restart, and any nodes form a ring, whose synchronisation may be
  * interrupted. No recovery is aborted. Checked:
  *   latest    a node passes held events to its clients with quorum only in the first quorate ring after theirs, and only if
- *             it has delivered every message that any client has got with quorum. What a restart has erased is excused.
- *   together  no node forms a ring of its own if there has been no later quorate ring, and either its group and the
+ *             it has delivered every message that any client has got with quorum. A message or ring is excused if
+ *             any node that knew it has restarted.
+ *   together  no node reports a loss of quorum in a merge if there has been no later quorate ring, and either its group and the
  *             restarted members are a quorum, or the other members of the first ring are not
  *
- * -DBUG_IGNORE_LATER_RING      a node merges although a newcomer knows of a later quorate ring
+ * -DBUG_IGNORE_LATER_RING      a node keeps its quorum although a newcomer knows of a later quorate ring
  * -DBUG_IGNORE_DEPARTED        or although the departed members can have delivered messages without it
  * -DBUG_IGNORE_RIVAL           or although a newcomer has other unconfirmed messages of the same ring
  * -DBUG_RESTART_NOT_A_CRASH    a restarted member counts as departed
@@ -198,7 +199,7 @@ inline keep(i) {
 
 /*
  * Whether a node that holds events can report quorum next. It reports the ring of its group, or that of a part if the
- * synchronisation is interrupted. Before a ring with newcomers it forms one of its own.
+ * synchronisation is interrupted. Before a ring with newcomers it reports the loss; -DMERGES refines that.
  */
 #if defined(BUG_EVENTS_NOT_HELD)
 #define HOLDS_EVENTS false
@@ -252,7 +253,7 @@ bool hasLaterRing;          /* observer: there has been a later quorate ring */
 bool isRingErased;          /* observer: a member of such a ring has restarted */
 byte erased;                /* observer: the messages that a node had when it restarted */
 byte had[N];                /* observer: the frames that a node has had */
-hidden byte rivals, leavers, latest, together;
+hidden byte rivals, contested, latest, together;
 
 inline release(i) { held[i] = 0; survivors[i] = 0; departed[i] = 0 }
 
@@ -284,7 +285,7 @@ inline restart(i) {
 inline merge(isSynchronised) {
     group = installers & remaining;
     unite();
-    rivals = group; leavers = 0;
+    rivals = group; contested = 0;
     for (n : 0 .. N - 1) {
         if
         :: HAS(group, n) ->
@@ -305,15 +306,15 @@ inline merge(isSynchronised) {
 #ifndef BUG_RESTART_NOT_A_CRASH
             departed[n] = departed[n] & ~(installers & ~knowFirst & ~knowLater);
 #endif
-            if :: KNOWS_LATER_RING || MAY_LACK_MESSAGES(n) || HAS_RIVAL(n) -> leavers = leavers | BIT(n); release(n) :: else fi
+            if :: KNOWS_LATER_RING || MAY_LACK_MESSAGES(n) || HAS_RIVAL(n) -> contested = contested | BIT(n); release(n) :: else fi
         :: else
         fi
     }
-    together = !(leavers & group) || hasLaterRing ||
+    together = !(contested & group) || hasLaterRing ||
         !IS_MAJORITY(SIZE(group | installers & ALL & ~knowFirst)) && IS_MAJORITY(SIZE(ALL & ~group));
     assert(together);
     if
-    :: isSynchronised && !leavers ->
+    :: isSynchronised ->
         if
         :: IS_MAJORITY(SIZE(installers)) ->
             for (n : 0 .. N - 1) { completed = completed | (HAS(installers, n) -> held[n] : 0) }

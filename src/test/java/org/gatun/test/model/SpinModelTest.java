@@ -109,7 +109,7 @@ final class SpinModelTest {
         "uniform,     -DMERGES -DMAX=2 -DBUG_RESTART_NOT_A_CRASH, together",
         "uniform,     -DMERGES -DMAX=2 -DNO_EXCUSE,               latest",
         "late,        -DBUG_RELEASE_AT_ONCE,                      kept",
-        "late,        -DBUG_MERGE_AT_ONCE,                        kept",
+        "late,        -DBUG_QUORUM_AT_ONCE,                       kept",
         "late,        -DTIMEOUT,                                  kept",
         "late,        -DRESEND,                                   kept",
         "late,        -DRESEND -DRESEND_FOR_MAJORITY,             once",

@@ -87,7 +87,7 @@ public final class ReloadRules {
             throw refusal(
                     "New config removes every link on which " + node(cutOff.getFirst()) + " is reachable",
                     "Add or repair another link first, and wait until it is connected. Other nodes may have taken"
- + " the file, so restore the old one and reload");
+                            + " the file, so restore the old one and reload");
         }
     }
 

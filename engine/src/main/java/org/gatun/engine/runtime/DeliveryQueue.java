@@ -77,6 +77,11 @@ final class DeliveryQueue implements RingListener {
     }
 
     @Override
+    public void onContestedMessages() {
+        publish(null, groups::onContestedMessages);
+    }
+
+    @Override
     public void onTokenSent() {
         publish(null, tokenSent);
     }

@@ -1,11 +1,11 @@
 package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.stats.StatisticsMap;
@@ -99,14 +99,14 @@ public final class ClientRequestDispatcher {
         }
     }
 
-    Set<Integer> pidsWithUnreadQuorum() {
-        final Set<Integer> pids = new HashSet<>();
-        connections.forEach((session, connection) -> {
-            if (services[connection.serviceId].service.reportsQuorum() && session.hasUnreadEvents()) {
-                pids.add(session.pid());
-            }
-        });
-        return pids;
+    boolean isConnected(final ClientSession session) {
+        return connections.containsKey(session);
+    }
+
+    /** Returns the open connections to the selected services. */
+    Stream<ClientSession> sessionsOf(final Predicate<Service> selected) {
+        return connections.keySet().stream()
+                .filter(session -> selected.test(services[connections.get(session).serviceId].service));
     }
 
     /** Rejects a request or dispatches it to its handler. The bytes must be a copy that the client cannot modify. */

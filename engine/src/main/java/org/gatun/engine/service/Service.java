@@ -69,10 +69,18 @@ public abstract class Service {
         return false;
     }
 
+    /** Notifies one process that the last reported ring has lost its quorum. See {@link EventSequencer}. */
+    public void reportQuorumLoss(final int pid) {}
+
+    /** Returns whether clients receive their ordered messages as events of this service. */
+    public boolean deliversMessages() {
+        return false;
+    }
+
     /** Called if clients must see no further messages of this node until the quorum of the next ring has been reported. */
     public void holdEvents() {}
 
-    /** Called after each synchronisation, which has reported the quorum. */
+    /** Called after each synchronisation, which has reported the quorum, and when the held messages are contested. */
     public void releaseEvents() {}
 
     /** Called when a client has connected. */

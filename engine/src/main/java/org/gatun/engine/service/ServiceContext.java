@@ -3,14 +3,12 @@ package org.gatun.engine.service;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Set;
 import java.util.function.ObjIntConsumer;
 import org.gatun.engine.config.cmap.CmapCounter;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.QuorumRule;
-import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.message.RequestHeader;
 
 /**
@@ -75,6 +73,10 @@ public final class ServiceContext {
 
     public ReloadBarrier reloadBarrier() {
         return manager.reloadBarrier;
+    }
+
+    public EventSequencer sequencer() {
+        return manager.sequencer;
     }
 
     public NodeDirectory nodes() {
@@ -167,21 +169,6 @@ public final class ServiceContext {
     /** Passes the rule for the quorum that has been reported to the ring, which needs it for the fencing deadline. */
     public void updateQuorumRule(final QuorumRule rule) {
         manager.groups.updateQuorumRule(rule);
-    }
-
-    /** See {@link TotemGroupSender#stayAloneIfEvicted}. */
-    public long stayAloneIfEvicted() {
-        return manager.groups.stayAloneIfEvicted();
-    }
-
-    /** See {@link TotemGroupSender#resumeMerging}. */
-    public void resumeMerging() {
-        manager.groups.resumeMerging();
-    }
-
-    /** Returns the processes that have not read all events of the services that report the quorum. */
-    public Set<Integer> pidsWithUnreadQuorum() {
-        return manager.dispatcher().pidsWithUnreadQuorum();
     }
 
     /** Loads another service. Must be called from {@link Service#start}. */

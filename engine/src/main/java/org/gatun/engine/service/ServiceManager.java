@@ -47,6 +47,7 @@ public final class ServiceManager implements TotemGroupListener {
     final Synchroniser synchroniser;
     final FlowControl flowControl;
     final ReloadBarrier reloadBarrier;
+    final EventSequencer sequencer;
 
     private final ClientSessionRegistry sessions;
     private final ServiceContext[] services = new ServiceContext[SERVICES_MAX];
@@ -59,6 +60,7 @@ public final class ServiceManager implements TotemGroupListener {
     private Runnable whenStopped;
     private int[] members = {};
     private boolean stopping;
+    private boolean areEventsHeld;
     private int visitsLeft = STOP_VISITS;
 
     /**
@@ -86,6 +88,7 @@ public final class ServiceManager implements TotemGroupListener {
         this.timers = new ServiceTimers(clock);
         this.stopTimer = timers.create(this::stopped);
         this.reloadBarrier = new ReloadBarrier(timers, this::dispatch);
+        this.sequencer = new EventSequencer(this);
         this.memberKeys = new MemberCmapKeys(config, nodes);
         this.synchroniser = new Synchroniser(groups, this::onSyncStarted, this::onSyncCompleted);
         this.flowControl = new FlowControl(groups, sessions, services, synchroniser, timers);
@@ -225,7 +228,19 @@ public final class ServiceManager implements TotemGroupListener {
 
     @Override
     public void onUnacknowledgedMessages() {
+        areEventsHeld = true;
         loaded().forEach(Service::holdEvents);
+    }
+
+    @Override
+    public void onContestedMessages() {
+        sequencer.beginMinority();
+        releaseEvents();
+    }
+
+    private void releaseEvents() {
+        areEventsHeld = false;
+        loaded().forEach(Service::releaseEvents);
     }
 
     @Override
@@ -246,7 +261,7 @@ public final class ServiceManager implements TotemGroupListener {
         }
     }
 
-    private Stream<Service> loaded() {
+    Stream<Service> loaded() {
         return Arrays.stream(services).filter(Objects::nonNull).map(context -> context.service);
     }
 
@@ -305,7 +320,10 @@ public final class ServiceManager implements TotemGroupListener {
 
     private void onSyncCompleted() {
         Loggers.get("MAIN").info(LogMarkers.NOTICE, "Completed service synchronization, ready to provide service.");
-        loaded().forEach(Service::releaseEvents);
+        if (!sequencer.isQuorate() && (areEventsHeld || control.isEvicted())) {
+            sequencer.beginMinority();
+        }
+        releaseEvents();
         groups.synchronisationComplete();
         runtimeKeys.publishSafeDelivery(control.supportsSafeDelivery());
         dispatcher.allowConnections();

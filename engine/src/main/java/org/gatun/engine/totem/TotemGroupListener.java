@@ -30,6 +30,12 @@ public interface TotemGroupListener {
      */
     void onUnacknowledgedMessages();
 
+    /**
+     * Reports that other nodes may have continued without those messages. Clients must read them without quorum, although
+     * the ring that is being installed may be quorate.
+     */
+    default void onContestedMessages() {}
+
     /** Delivers a datagram of another member, outside the total order. The bytes are valid only during the call. */
     default void onDatagram(final int nodeId, final MemorySegment datagram, final long offset, final int length) {}
 

@@ -43,19 +43,6 @@ public interface TotemGroupSender {
      */
     void requestTokenCallback();
 
-    /**
-     * Keeps this node from merging until {@link #resumeMerging}, if it has just reported a ring of its own without quorum
-     * because a quorum may have continued without it. Call it before {@link #synchronisationComplete}.
-     *
-     * @return the nanoseconds after which the caller must resume, or 0 if this call has had no effect
-     */
-    default long stayAloneIfEvicted() {
-        return 0;
-    }
-
-    /** Ends the effect of {@link #stayAloneIfEvicted}. */
-    default void resumeMerging() {}
-
     /** Forces the ring into the gather state. */
     void forceGather();
 

@@ -18,8 +18,8 @@ final class QuorumClient extends SimSession {
 
     private final Consumer<Notification> listener;
 
-    QuorumClient(final SimHost host, final Consumer<Notification> listener) {
-        super(host, QuorumService.ID);
+    QuorumClient(final SimHost host, final int pid, final Consumer<Notification> listener) {
+        super(host, QuorumService.ID, pid);
         this.listener = listener;
     }
 

@@ -16,7 +16,7 @@ final class ReloadClient extends SimSession {
     private final Runnable whenDone;
 
     ReloadClient(final SimHost host, final Runnable whenDone) {
-        super(host, CfgService.ID);
+        super(host, CfgService.ID, TOOLS_PID);
         this.whenDone = whenDone;
     }
 

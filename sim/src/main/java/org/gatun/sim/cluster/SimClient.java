@@ -40,7 +40,7 @@ final class SimClient extends SimSession {
      * @param length the maximum message length, in bytes
      */
     SimClient(final SimHost host, final int pid, final String group, final boolean safe, final int length) {
-        super(host, CpgService.ID);
+        super(host, CpgService.ID, APPLICATION_PID);
         this.pid = pid;
         this.safe = safe;
         this.group = group;
@@ -170,7 +170,7 @@ final class SimClient extends SimSession {
         }
         if (from.equals(trace.id)) {
             returned++;
-            host.cluster.observer.returned(host.nowNs(), host.id);
+            host.cluster.observer.returned(host.nowNs(), host.id, host.clients.believeInQuorum());
         }
         trace.deliverToClient(group, from, counter, hash(body));
         host.clients.read(() -> host.cluster.uniform.onMessage(

@@ -51,6 +51,8 @@ public final class SimClients implements ClientServer {
     private final List<SimClient> members = new ArrayList<>();
     /** While the clients are late, what they will do on reading their group events; otherwise {@code null}. */
     private List<Runnable> unread;
+    /** The last quorum notification that was sent to the group members, or {@code null}. */
+    private QuorumClient.Notification sentQuorum;
     /** The last quorum notification that the clients have read, or {@code null}. */
     private QuorumClient.Notification readQuorum;
 
@@ -147,10 +149,10 @@ public final class SimClients implements ClientServer {
     }
 
     void resumeReading(final boolean isQuorumFirst) {
-        readQuorum = isQuorumFirst ? quorum : readQuorum;
+        readQuorum = isQuorumFirst ? sentQuorum : readQuorum;
         unread.forEach(Runnable::run);
         unread = null;
-        readQuorum = quorum;
+        readQuorum = sentQuorum;
     }
 
     /** Runs an action when the clients read a group event that has just been sent. */
@@ -163,7 +165,8 @@ public final class SimClients implements ClientServer {
     }
 
     boolean hasUnreadEvents(final int serviceId) {
-        return unread != null && (serviceId == CpgService.ID ? !unread.isEmpty() : !Objects.equals(readQuorum, quorum));
+        return unread != null
+                && (serviceId == CpgService.ID ? !unread.isEmpty() : !Objects.equals(readQuorum, sentQuorum));
     }
 
     boolean believeInQuorum() {
@@ -182,7 +185,8 @@ public final class SimClients implements ClientServer {
 
     private void serve(final long nowNs) {
         if (!tracksQuorum) {
-            tracksQuorum = new QuorumClient(host, this::onQuorum).track();
+            tracksQuorum = new QuorumClient(host, SimSession.TOOLS_PID, this::onQuorum).track()
+                    && new QuorumClient(host, SimSession.APPLICATION_PID, this::onApplicationQuorum).track();
             if (!tracksQuorum) {
                 return;
             }
@@ -264,7 +268,6 @@ public final class SimClients implements ClientServer {
 
     private void onQuorum(final QuorumClient.Notification notice) {
         quorum = notice;
-        readQuorum = unread == null ? notice : readQuorum;
         host.cluster.uniform.onQuorum(host.id, notice.ring(), notice.members(), notice.quorate());
         final List<Integer> nodes = notice.members();
         host.cluster.observer.quorum(host.nowNs(), host.id, notice.ring().sequence(), nodes, notice.quorate());
@@ -274,6 +277,14 @@ public final class SimClients implements ClientServer {
             host.cluster.trace().process(host.id).quorum(notice.ring(), notice.quorate());
         } else if (plan.device && (device == null || !device.castsVoteFor(notice.ring()))) {
             throw new AssertionError("node " + host.id + " is quorate in " + nodes + " without the device's vote");
+        }
+    }
+
+    private void onApplicationQuorum(final QuorumClient.Notification notice) {
+        sentQuorum = notice;
+        readQuorum = unread == null ? notice : readQuorum;
+        if (!notice.quorate()) {
+            host.cluster.observer.applicationLostQuorum(host.nowNs(), host.id);
         }
         members.forEach(client -> client.trace.quorumRing(notice.ring()));
     }
@@ -288,6 +299,7 @@ public final class SimClients implements ClientServer {
         device = null;
         quorum = null;
         readQuorum = null;
+        sentQuorum = null;
         tracksQuorum = false;
         submitted = false;
     }

@@ -31,8 +31,11 @@ public interface SimObserver {
     default void quorum(
             final long nowNs, final int node, final long ringSeq, final List<Integer> members, final boolean quorate) {}
 
-    /** Called at the moment at which the engine gives a client its own message. */
-    default void returned(final long nowNs, final int node) {}
+    /** Called when the group members of a node are notified that they have no quorum, although the node may have one. */
+    default void applicationLostQuorum(final long nowNs, final int node) {}
+
+    /** Called at the moment at which the engine gives a client its own message, with the quorum state that it has read. */
+    default void returned(final long nowNs, final int node, final boolean quorate) {}
 
     /** Called when a client receives its own single message, which it has wanted to send since {@code dueNs}. */
     default void delivered(final long nowNs, final int node, final long dueNs) {}

@@ -31,7 +31,7 @@ final class SimQdevice extends SimSession {
     private RingId votedFor;
 
     SimQdevice(final SimHost host) {
-        super(host, VoteQuorumService.ID);
+        super(host, VoteQuorumService.ID, TOOLS_PID);
     }
 
     /** Connects to votequorum, which must accept connections, and registers as the quorum device. */

@@ -12,13 +12,20 @@ import org.gatun.ipc.server.ClientSession;
 
 /** The connection of a simulated client, which runs as root, to one service. Not thread-safe. */
 abstract class SimSession implements ClientSession {
+    /** The process of the group members, which share a quorum connection. */
+    static final int APPLICATION_PID = 100;
+    /** The process of all other connections. It is never late. */
+    static final int TOOLS_PID = 99;
+
     final SimHost host;
 
     private final int serviceId;
+    private final int pid;
     private Object attachment;
     private int lastError;
 
-    SimSession(final SimHost host, final int serviceId) {
+    SimSession(final SimHost host, final int serviceId, final int pid) {
+        this.pid = pid;
         this.host = host;
         this.serviceId = serviceId;
     }
@@ -86,13 +93,12 @@ abstract class SimSession implements ClientSession {
 
     @Override
     public final boolean hasUnreadEvents() {
-        return host.clients.hasUnreadEvents(serviceId);
+        return pid() == APPLICATION_PID && host.clients.hasUnreadEvents(serviceId);
     }
 
-    /** All connections of a host have the same credentials, because its group members share one quorum connection. */
     @Override
     public final int pid() {
-        return host.id;
+        return pid;
     }
 
     @Override

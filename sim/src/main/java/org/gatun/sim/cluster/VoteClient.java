@@ -14,7 +14,7 @@ public final class VoteClient extends SimSession {
     private Tally tally;
 
     public VoteClient(final SimHost host) {
-        super(host, VoteQuorumService.ID);
+        super(host, VoteQuorumService.ID, TOOLS_PID);
     }
 
     public Tally tally() {

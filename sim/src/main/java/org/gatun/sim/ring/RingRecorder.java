@@ -241,6 +241,11 @@ public final class RingRecorder implements RingListener {
     }
 
     @Override
+    public void onContestedMessages() {
+        layer.onContestedMessages();
+    }
+
+    @Override
     public void onUnacknowledgedMessages() {
         layer.onUnacknowledgedMessages();
     }

@@ -187,6 +187,11 @@ final class SafetyRun implements SimObserver {
     }
 
     @Override
+    public void applicationLostQuorum(final long nowNs, final int node) {
+        history.applicationLosses.putIfAbsent(node, nowNs / MS);
+    }
+
+    @Override
     public void delivered(final long nowNs, final int node, final long dueNs) {
         history.stalls.add(new SafetyHistory.Stall(dueNs / MS, nowNs / MS, node));
     }

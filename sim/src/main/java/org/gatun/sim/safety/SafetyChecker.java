@@ -632,11 +632,11 @@ public final class SafetyChecker {
         if (!isMajority(present) || faults.stream().anyMatch(f -> f.kind().leavesRing() && f.startMs() >= crashMs)) {
             return;
         }
-        for (final Quorum quorum : history.quorums) {
-            if (!quorum.quorate() && alive.contains(quorum.node())) {
-                violate(Invariant.HARMLESS_RESET, "node " + quorum.node() + " loses quorum" + at(quorum.timeMs()));
+        history.applicationLosses.forEach((node, timeMs) -> {
+            if (alive.contains(node)) {
+                violate(Invariant.HARMLESS_RESET, "the clients of node " + node + " lose quorum" + at(timeMs));
             }
-        }
+        });
     }
 
     /** If the survivors of one kill have a quorum of their own, all report their ring within {@link #FAILOVER_MS}. */

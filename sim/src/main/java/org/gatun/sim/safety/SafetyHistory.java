@@ -3,6 +3,8 @@ package org.gatun.sim.safety;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
 
@@ -39,6 +41,9 @@ public final class SafetyHistory {
     public final List<View> views = new ArrayList<>();
     public final List<Quorum> quorums = new ArrayList<>();
     public final List<Stall> stalls = new ArrayList<>();
+    /** By node, when its group members were first notified of a loss of quorum. */
+    public final Map<Integer, Long> applicationLosses = new TreeMap<>();
+
     public final List<Duplicate> duplicates = new ArrayList<>();
 
     public SafetyHistory(final List<Fault> faults) {

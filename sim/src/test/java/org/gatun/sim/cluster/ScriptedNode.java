@@ -49,6 +49,8 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     public RingSettings settings;
     /** The node whose name and address this host has from its next start. */
     public int identity;
+    /** Whether the ring has reported contested messages. */
+    public boolean hasContestedMessages;
     /** The parameters of the last incarnation. */
     public TotemParameters parameters;
 
@@ -344,6 +346,11 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
 
     @Override
     public void onTokenReceived() {}
+
+    @Override
+    public void onContestedMessages() {
+        hasContestedMessages = true;
+    }
 
     @Override
     public void onUnacknowledgedMessages() {

@@ -237,8 +237,8 @@ final class CutOffSenderTest implements SimObserver {
     }
 
     @Override
-    public void returned(final long nowNs, final int node) {
-        quorateAtDelivery.put(node, quorate.contains(node));
+    public void returned(final long nowNs, final int node, final boolean has) {
+        quorateAtDelivery.put(node, has);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.gatun.sim.DisableLoggingExtension;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
@@ -25,12 +26,12 @@ final class HeldMessagesTest {
     private static final int FAULT_MS = 2000;
     private static final int RESUME_MS = 30_000;
 
-    /** Plays one episode, in which all nodes write from just before {@link #FAULT_MS}. */
+    /** Plays one episode, in which all nodes write one message after another around {@link #FAULT_MS}. */
     private static SimResult play(final ClusterPlan plan, final List<Fault> faults) {
         return new SafetyScenario(plan, List.of(faults))
                 .runWith(cluster -> cluster.hosts()
                         .forEach(host -> cluster.at(
-                                cluster.nowNs() + (FAULT_MS - 1) * MS, () -> host.clients.sendBulk(40, 50))));
+                                cluster.nowNs() + (FAULT_MS - 5) * MS, () -> host.clients.sendBulk(100, 50))));
     }
 
     private static SafetyHistory checkedHistory(final SimResult result) {
@@ -83,6 +84,24 @@ final class HeldMessagesTest {
                         .filter(report -> healthy.contains(report.node()))
                         .allMatch(report -> report.quorate() && report.members().containsAll(healthy)),
                 history::toString);
+        assertTrue(healthy.stream().noneMatch(history.applicationLosses::containsKey), history::toString);
+    }
+
+    /** Node 3 is quorate as soon as it starts. The writers must learn of that, but no membership need change for it. */
+    @Test
+    void shouldKeepHealthyNodesTogetherIfARestartedNodeIsQuorateFirst() {
+        final ClusterPlan plan = new ClusterPlan(1, 3);
+        plan.votes = List.of(1, 1, 3);
+        final SafetyHistory history = checkedHistory(play(
+                plan,
+                List.of(
+                        fault(plan, FaultKind.CRASH, 3, FAULT_MS, FAULT_MS + 500),
+                        fault(plan, FaultKind.CUT, 3, FAULT_MS, FAULT_MS + 1000))));
+        assertTrue(
+                history.views.stream()
+                        .allMatch(view -> view.node() == 3 || view.members().size() == 3),
+                history::toString);
+        assertEquals(Set.of(1, 2), history.applicationLosses.keySet());
     }
 
     /** Returns the faults of a node that is cut off, paused and evicted, and whose clients resume after its engine. */
@@ -95,21 +114,24 @@ final class HeldMessagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 0, true", "3, 2000, true", "3, 2000, false", "3, 7500, true", "5, 2000, true", "5, 9000, false"})
-    void shouldMergeAsSoonAsALateClientHasReadItsWrites(
+    @CsvSource({"3, 0, true", "3, 2000, true", "3, 2000, false", "3, 15000, true", "5, 2000, true", "5, 9000, false"})
+    void shouldMergeAtOnceAndLoseNoWriteOfALateClient(
             final int nodes, final int lateMs, final boolean readsQuorumFirst) {
         final ClusterPlan plan = new ClusterPlan(1, nodes);
         final SafetyChecker.Settings settings = SafetyRun.describe(plan);
         final SafetyHistory history = checkedHistory(play(plan, lateClient(plan, lateMs, readsQuorumFirst)));
-        assertTrue(history.quorumAt(2, history.endMs() + settings.tokenMs()).quorate(), history::toString);
+        assertEquals(Set.of(2), history.applicationLosses.keySet(), history::toString);
+        assertTrue(
+                history.quorumAt(2, history.endMs() - lateMs + settings.tokenMs())
+                        .quorate(),
+                history::toString);
     }
 
-    /** The documented limit: the node does not wait for a hung client for ever, so that client can lose its write. */
+    /** The documented limit: the engine waits for each of the two connections only so long. */
     @Test
-    void shouldMergeWithoutAClientThatIsLaterThanTheTimeouts() {
+    void shouldStopWaitingForAHungClient() {
         final ClusterPlan plan = new ClusterPlan(1, 3);
-        final SafetyChecker.Settings settings = SafetyRun.describe(plan);
-        final int lateMs = settings.exclusionMs() + settings.tokenMs();
+        final int lateMs = 3 * SafetyRun.describe(plan).exclusionMs();
         assertEquals(
                 UniformDeliveryChecker.VIOLATION,
                 play(plan, lateClient(plan, lateMs, true)).cause());

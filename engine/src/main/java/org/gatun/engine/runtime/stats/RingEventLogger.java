@@ -154,8 +154,8 @@ public final class RingEventLogger implements RingEventListener {
     }
 
     @Override
-    public void mergeDeferred() {
-        LOG.warn("No quorum has acknowledged the last messages of the old ring. Continuing alone before the merge.");
+    public void messagesContested() {
+        LOG.warn("No quorum has acknowledged the last messages of the old ring. Clients get them without quorum.");
     }
 
     @Override

@@ -61,7 +61,11 @@ final class CpgDatagrams {
                 .putHeader(CpgMessages.DATAGRAM_EVENT, event.length() + length, CsError.OK);
         final long data = datagram.offsetOf(DATA);
         for (final CpgConnection to : group.connections) {
-            if (to.hasDatagrams && to.receives() && !to.isHeld && !to.session.isQueueing()) {
+            if (to.hasDatagrams
+                    && to.receives()
+                    && !to.isHeld
+                    && !context.sequencer().isDelaying(to.session)
+                    && !to.session.isQueueing()) {
                 to.session.event(event.segment(), 0, event.length(), datagram.segment(), data, length);
             }
         }

@@ -3,6 +3,7 @@ package org.gatun.engine.service.cpg;
 import java.util.List;
 import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
+import org.gatun.engine.service.EventSequencer;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
@@ -131,8 +132,13 @@ final class CpgDelivery {
         head.putBytes(CpgMessages.EVENT_GROUP, group.nameField).putHeader(id, head.length() + length, CsError.OK);
         for (final CpgConnection connection : group.connections) {
             if (connection.receives()) {
-                gate.onMessage(connection);
-                gate.send(connection, head, message.segment(), message.offsetOf(data), length);
+                gate.send(
+                        connection,
+                        EventSequencer.Kind.MESSAGE,
+                        head,
+                        message.segment(),
+                        message.offsetOf(data),
+                        length);
             }
         }
     }

@@ -2,109 +2,90 @@ package org.gatun.engine.service.cpg;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Predicate;
+import java.util.ArrayDeque;
+import org.gatun.engine.service.EventSequencer;
 import org.gatun.engine.service.MessageWriter;
 
 /**
  * Sends events to cpg clients. It is closed from the end of a ring with messages that no quorum may hold until the next
- * synchronisation has reported the quorum. A client that gets a message meanwhile has that and all further events
+ * synchronisation has reported the quorum, or they are contested.
+ * A client that gets a message meanwhile has that and all further events
  * queued. They are the rest of one ring and the changes of its group, as no new message is sent during a
- * synchronisation. {@link LateClientBarrier} may hold a client for longer. Does not allocate while it is open. Not thread-safe.
+ * synchronisation. Does not allocate while it is open. Not thread-safe.
  */
 final class CpgEventGate {
-    /** The memory in bytes from which {@link #isFull} returns true: more than twice what the send queue can add. */
-    private static final int CAPACITY = 32 << 20;
-    /** An upper estimate of the bytes that an event takes besides its content. */
-    private static final int EVENT_OVERHEAD = 512;
+    private record Event(CpgConnection connection, EventSequencer.Kind kind, MemorySegment bytes, int headLength) {}
 
-    private record Event(MemorySegment bytes, int headLength) {}
-
-    private final Map<CpgConnection, List<Event>> queues = new LinkedHashMap<>();
-    private Event last;
-    private long queuedBytes;
+    private final ArrayDeque<Event> queued = new ArrayDeque<>();
+    private final EventSequencer sequencer;
     private boolean isClosed;
+
+    CpgEventGate(final EventSequencer sequencer) {
+        this.sequencer = sequencer;
+    }
 
     void close() {
         isClosed = true;
     }
 
-    /** Called before a message is sent to a client. */
-    void onMessage(final CpgConnection connection) {
-        if (isClosed) {
-            hold(connection);
-        }
-    }
-
-    /** Queues all further events of a client. */
-    void hold(final CpgConnection connection) {
-        connection.isHeld = true;
-        queues.computeIfAbsent(connection, _ -> new ArrayList<>());
-    }
-
-    /** Returns whether so much has been queued that no client should be held any longer. */
-    boolean isFull() {
-        return queuedBytes >= CAPACITY;
-    }
-
-    /** Sends the queued events of the selected clients, in order. Other clients that are held remain so. */
-    void open(final Predicate<CpgConnection> isReleased) {
+    /** Sends the queued events, in order. */
+    void open() {
         isClosed = false;
-        for (final CpgConnection connection :
-                queues.keySet().stream().filter(isReleased).toList()) {
-            connection.isHeld = false;
-            for (final Event event : queues.remove(connection)) {
-                final int bodyLength = (int) event.bytes.byteSize() - event.headLength;
-                connection.session.event(event.bytes, 0, event.headLength, event.bytes, event.headLength, bodyLength);
-            }
-        }
-        if (queues.isEmpty()) {
-            last = null;
-            queuedBytes = 0;
+        for (Event event = queued.poll(); event != null; event = queued.poll()) {
+            event.connection.isHeld = false;
+            final int bodyLength = (int) event.bytes.byteSize() - event.headLength;
+            sequencer.send(
+                    event.connection.session,
+                    event.kind,
+                    event.bytes,
+                    event.headLength,
+                    event.bytes,
+                    event.headLength,
+                    bodyLength);
         }
     }
 
     /** Drops the events of a client that has disconnected. */
     void discard(final CpgConnection connection) {
-        queues.remove(connection);
-        connection.isHeld = false;
+        queued.removeIf(event -> event.connection == connection);
     }
 
     /** Sends or queues an event that consists of a head, with its header, and a possibly empty body. */
     void send(
             final CpgConnection connection,
+            final EventSequencer.Kind kind,
             final MessageWriter head,
             final MemorySegment body,
             final long offset,
             final int length) {
+        connection.isHeld |= isClosed && kind == EventSequencer.Kind.MESSAGE;
         if (!connection.isHeld) {
-            connection.session.event(head.segment(), 0, head.length(), body, offset, length);
+            sequencer.send(connection.session, kind, head.segment(), head.length(), body, offset, length);
         } else {
-            enqueue(connection, head, body, offset, length);
+            hold(connection, kind, head, body, offset, length);
         }
     }
 
-    private void enqueue(
+    private void hold(
             final CpgConnection connection,
+            final EventSequencer.Kind kind,
             final MessageWriter head,
             final MemorySegment body,
             final long offset,
             final int length) {
+        final Event last = queued.peekLast();
         final int total = head.length() + length;
         // The clients of a group share one copy.
-        if (last == null
-                || last.bytes.byteSize() != total
-                || MemorySegment.mismatch(last.bytes, 0, head.length(), head.segment(), 0, head.length()) >= 0
-                || MemorySegment.mismatch(last.bytes, head.length(), total, body, offset, offset + length) >= 0) {
+        if (last != null
+                && last.bytes.byteSize() == total
+                && MemorySegment.mismatch(last.bytes, 0, head.length(), head.segment(), 0, head.length()) < 0
+                && MemorySegment.mismatch(last.bytes, head.length(), total, body, offset, offset + length) < 0) {
+            queued.add(new Event(connection, kind, last.bytes, head.length()));
+        } else {
             final MemorySegment bytes = Arena.ofAuto().allocate(total, Long.BYTES);
             MemorySegment.copy(head.segment(), 0, bytes, 0, head.length());
             MemorySegment.copy(body, offset, bytes, head.length(), length);
-            last = new Event(bytes, head.length());
-            queuedBytes += total + EVENT_OVERHEAD;
+            queued.add(new Event(connection, kind, bytes, head.length()));
         }
-        queues.get(connection).add(last);
     }
 }

@@ -3,6 +3,7 @@ package org.gatun.engine.service.cpg;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.gatun.engine.log.Loggers;
+import org.gatun.engine.service.EventSequencer;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
@@ -79,7 +80,7 @@ final class CpgNotifier {
             if (connection.receives()) {
                 final int extra = connection.incarnation == 0 ? 0 : incarnations.length();
                 writer.putHeader(CpgMessages.CONFIGURATION_EVENT, writer.length() + extra, CsError.OK);
-                gate.send(connection, writer, incarnations.segment(), 0, extra);
+                gate.send(connection, EventSequencer.Kind.VIEW, writer, incarnations.segment(), 0, extra);
                 connection.isInterrupted = true;
             }
         }
@@ -121,6 +122,6 @@ final class CpgNotifier {
 
     private void send(final CpgConnection connection, final int id) {
         writer.putHeader(id, writer.length(), CsError.OK);
-        gate.send(connection, writer, writer.segment(), 0, 0);
+        gate.send(connection, EventSequencer.Kind.VIEW, writer, writer.segment(), 0, 0);
     }
 }

@@ -37,8 +37,6 @@ public final class CpgService extends Service {
     private static final Logger LOGGER = Loggers.get("CPG");
 
     private final GroupTable groups = new GroupTable();
-    private final CpgEventGate gate = new CpgEventGate();
-    private final CpgNotifier notifier = new CpgNotifier(gate);
     private final CpgIterations iterations = new CpgIterations(groups);
     private final DeliveryLatencySampler times = new DeliveryLatencySampler();
     private final MessageWriter writer = new MessageWriter();
@@ -51,9 +49,10 @@ public final class CpgService extends Service {
     private MemorySegment staging = MemorySegment.NULL;
 
     private ServiceContext context;
+    private CpgEventGate gate;
+    private CpgNotifier notifier;
     private CpgSender sender;
     private CpgDatagrams datagrams;
-    private LateClientBarrier lateClients;
     private BlockingTaskExecutor background;
     private long connectionCount;
 
@@ -65,9 +64,10 @@ public final class CpgService extends Service {
     public void start(final ServiceContext serviceContext) {
         context = serviceContext;
         background = context.control().background("client-files");
+        gate = new CpgEventGate(context.sequencer());
+        notifier = new CpgNotifier(gate);
         sender = new CpgSender(context, times);
         datagrams = new CpgDatagrams(context, groups);
-        lateClients = new LateClientBarrier(context, gate, notifier.connections);
         final ProcessListSync exchange = new ProcessListSync(context, groups, notifier);
         final CpgDelivery delivery = new CpgDelivery(context, groups, gate, notifier, exchange, times);
         context.onSynchronisation(exchange);
@@ -125,13 +125,18 @@ public final class CpgService extends Service {
     }
 
     @Override
+    public boolean deliversMessages() {
+        return true;
+    }
+
+    @Override
     public void holdEvents() {
         gate.close();
     }
 
     @Override
     public void releaseEvents() {
-        lateClients.onQuorumReported();
+        gate.open();
     }
 
     @Override

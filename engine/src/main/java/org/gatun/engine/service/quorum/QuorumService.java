@@ -69,7 +69,7 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
         context = serviceContext;
         context.onSynchronisation(this);
         context.onRequests(
-                unthrottled(0, (session, request) -> reply(session, QuorumMessages.GET_QUORATE_RESPONSE, quorate)),
+                unthrottled(0, (session, request) -> getQuorate(session)),
                 unthrottled(QuorumMessages.ARGUMENT_REQUEST_LENGTH, this::trackStart),
                 unthrottled(0, (session, request) -> trackStop(session)),
                 unthrottled(0, (session, request) -> reply(session, QuorumMessages.GET_TYPE_RESPONSE, hasProvider)),
@@ -140,8 +140,21 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
         view = nowMembers;
         viewRingId = ringId;
         log("Members", "members", view);
-        trackers.forEach(this::sendQuorum);
+        context.sequencer().onQuorumState(quorate);
+        trackers.forEach(session -> sendQuorum(session, quorate));
         context.flowControlChanged();
+    }
+
+    @Override
+    public void reportQuorumLoss(final int pid) {
+        trackers.stream().filter(session -> session.pid() == pid).forEach(session -> sendQuorum(session, false));
+    }
+
+    private void getQuorate(final ClientSession session) {
+        reply(
+                session,
+                QuorumMessages.GET_QUORATE_RESPONSE,
+                quorate && !context.sequencer().hidesQuorumFrom(session));
     }
 
     private void modelGetType(final ClientSession session, final MessageReader request) {
@@ -159,7 +172,7 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
         final int flags = request.getInt(QuorumMessages.ARGUMENT);
         if ((flags & (QuorumMessages.TRACK_CURRENT | QuorumMessages.TRACK_CHANGES)) != 0) {
             sendNodelist(session, NONE, NONE);
-            sendQuorum(session);
+            sendQuorum(session, quorate);
         }
         final boolean isTracking = trackers.contains(session);
         if (!isTracking && (flags & (QuorumMessages.TRACK_CHANGES | QuorumMessages.TRACK_CHANGES_ONLY)) != 0) {
@@ -173,21 +186,23 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
         writer.replyStatus(session, QuorumMessages.TRACK_STOP_RESPONSE, CsError.OK);
     }
 
-    private void sendQuorum(final ClientSession session) {
+    private void sendQuorum(final ClientSession session, final boolean isQuorate) {
         if (modelV1.contains(session)) {
             writer.begin(QuorumMessages.QUORUM_LENGTH + Integer.BYTES * view.length)
-                    .putInt(QuorumMessages.QUORUM_QUORATE, quorate ? 1 : 0)
+                    .putInt(QuorumMessages.QUORUM_QUORATE, isQuorate ? 1 : 0)
                     .putRingId(QuorumMessages.QUORUM_RING, viewRingId)
                     .putInt(QuorumMessages.QUORUM_COUNT, view.length)
                     .putInts(QuorumMessages.QUORUM_NODES, view)
-                    .sendEvent(session, QuorumMessages.QUORUM_EVENT, CsError.OK);
+                    .putHeader(QuorumMessages.QUORUM_EVENT, writer.length(), CsError.OK);
+            context.sequencer().sendQuorumEvent(session, writer);
         } else {
             writer.begin(QuorumMessages.NOTIFICATION_LENGTH + Integer.BYTES * view.length)
-                    .putInt(QuorumMessages.NOTIFICATION_QUORATE, quorate ? 1 : 0)
+                    .putInt(QuorumMessages.NOTIFICATION_QUORATE, isQuorate ? 1 : 0)
                     .putLong(QuorumMessages.NOTIFICATION_RING_SEQ, viewRingId.sequence())
                     .putInt(QuorumMessages.NOTIFICATION_COUNT, view.length)
                     .putInts(QuorumMessages.NOTIFICATION_NODES, view)
-                    .sendEvent(session, QuorumMessages.NOTIFICATION_EVENT, CsError.OK);
+                    .putHeader(QuorumMessages.NOTIFICATION_EVENT, writer.length(), CsError.OK);
+            context.sequencer().sendQuorumEvent(session, writer);
         }
     }
 
@@ -202,7 +217,8 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
                     .putInt(QuorumMessages.NODELIST_JOINED, joinedNodes.length)
                     .putInt(QuorumMessages.NODELIST_LEFT, leftNodes.length)
                     .putInts(QuorumMessages.NODELIST_NODES, nodes)
-                    .sendEvent(session, QuorumMessages.NODELIST_EVENT, CsError.OK);
+                    .putHeader(QuorumMessages.NODELIST_EVENT, writer.length(), CsError.OK);
+            context.sequencer().sendQuorumEvent(session, writer);
         }
     }
 

@@ -78,12 +78,17 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     }
 
     @Override
+    public void reportQuorumLoss(final int pid) {
+        trackers.sendQuorumLoss(pid);
+    }
+
+    @Override
     public void start(final ServiceContext context) {
         this.context = context;
         config = context.config();
         count = new QuorumCalculator(context.localNodeId(), QuorumSettings.of(config), config, this);
         messages = new VoteMessages(context);
-        trackers = new VoteQuorumSubscribers(count);
+        trackers = new VoteQuorumSubscribers(count, context.sequencer());
         qdevice = new Qdevice(count, messages, context);
         registerHandlers();
         trackingFile = new ExpectedVotesFile(
@@ -120,7 +125,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     }
 
     private void registerHandlers() {
-        final VoteRequestHandler requests = new VoteRequestHandler(count, messages, qdevice);
+        final VoteRequestHandler requests = new VoteRequestHandler(count, messages, qdevice, context.sequencer());
         context.onSynchronisation(this);
         context.onMessage(VoteMessages.NODE_INFO, VoteMessages.NODE_INFO_LENGTH, this::onNodeInfo);
         context.onMessage(VoteMessages.RECONFIGURE, VoteMessages.RECONFIGURE_LENGTH, this::onReconfigure);

@@ -2,6 +2,7 @@ package org.gatun.engine.service.votequorum;
 
 import java.util.ArrayDeque;
 import java.util.stream.IntStream;
+import org.gatun.engine.service.EventSequencer;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.ipc.api.CsError;
@@ -15,10 +16,12 @@ final class VoteQuorumSubscribers {
     private record Tracker(ClientSession session, long context) {}
 
     private final QuorumCalculator count;
+    private final EventSequencer sequencer;
     private final ArrayDeque<Tracker> trackers = new ArrayDeque<>();
     private final MessageWriter writer = new MessageWriter();
 
-    VoteQuorumSubscribers(final QuorumCalculator count) {
+    VoteQuorumSubscribers(final QuorumCalculator count, final EventSequencer sequencer) {
+        this.sequencer = sequencer;
         this.count = count;
     }
 
@@ -27,7 +30,7 @@ final class VoteQuorumSubscribers {
         final int flags = request.getInt(VoteQuorumMessages.TRACK_FLAGS);
         if ((flags & (VoteQuorumMessages.TRACK_CURRENT | VoteQuorumMessages.TRACK_CHANGES)) != 0) {
             sendNodelist(tracker);
-            sendQuorum(tracker);
+            sendQuorum(tracker, count.quorate);
         }
         final boolean isTracking = trackers.stream().anyMatch(other -> other.session == session);
         if (!isTracking && (flags & (VoteQuorumMessages.TRACK_CHANGES | VoteQuorumMessages.TRACK_CHANGES_ONLY)) != 0) {
@@ -46,7 +49,13 @@ final class VoteQuorumSubscribers {
     }
 
     void sendQuorumToAll() {
-        trackers.forEach(this::sendQuorum);
+        trackers.forEach(tracker -> sendQuorum(tracker, count.quorate));
+    }
+
+    void sendQuorumLoss(final int pid) {
+        trackers.stream()
+                .filter(tracker -> tracker.session.pid() == pid)
+                .forEach(tracker -> sendQuorum(tracker, false));
     }
 
     void sendNodelistToAll() {
@@ -58,7 +67,8 @@ final class VoteQuorumSubscribers {
             writer.begin(VoteQuorumMessages.EVENT_EXPECTED_LENGTH)
                     .putLong(VoteQuorumMessages.EVENT_CONTEXT, tracker.context)
                     .putInt(VoteQuorumMessages.EVENT_EXPECTED, votes)
-                    .sendEvent(tracker.session, VoteQuorumMessages.EXPECTED_VOTES_EVENT, CsError.OK);
+                    .putHeader(VoteQuorumMessages.EXPECTED_VOTES_EVENT, writer.length(), CsError.OK);
+            sequencer.sendQuorumEvent(tracker.session, writer);
         }
     }
 
@@ -66,15 +76,16 @@ final class VoteQuorumSubscribers {
      * Sends a quorum event listing every known node with its state. If the quorum device is registered on this node, it
      * comes last, without a state.
      */
-    private void sendQuorum(final Tracker tracker) {
+    private void sendQuorum(final Tracker tracker, final boolean isQuorate) {
         final int pairs = count.nodes.size() + (count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED) ? 1 : 0);
         final IntStream states = count.nodes.stream().flatMapToInt(node -> IntStream.of(node.id, node.state));
         writer.begin(VoteQuorumMessages.EVENT_QUORUM_NODES + 2 * Integer.BYTES * pairs)
-                .putInt(VoteQuorumMessages.EVENT_QUORATE, count.quorate ? 1 : 0)
+                .putInt(VoteQuorumMessages.EVENT_QUORATE, isQuorate ? 1 : 0)
                 .putLong(VoteQuorumMessages.EVENT_QUORUM_CONTEXT, tracker.context)
                 .putInt(VoteQuorumMessages.EVENT_QUORUM_COUNT, pairs)
                 .putInts(VoteQuorumMessages.EVENT_QUORUM_NODES, states.toArray())
-                .sendEvent(tracker.session, VoteQuorumMessages.QUORUM_EVENT, CsError.OK);
+                .putHeader(VoteQuorumMessages.QUORUM_EVENT, writer.length(), CsError.OK);
+        sequencer.sendQuorumEvent(tracker.session, writer);
     }
 
     private void sendNodelist(final Tracker tracker) {
@@ -83,6 +94,7 @@ final class VoteQuorumSubscribers {
                 .putRingId(VoteQuorumMessages.EVENT_NODELIST_RING, count.ringId)
                 .putInt(VoteQuorumMessages.EVENT_NODELIST_COUNT, count.members.length)
                 .putInts(VoteQuorumMessages.EVENT_NODELIST_NODES, count.members)
-                .sendEvent(tracker.session, VoteQuorumMessages.NODELIST_EVENT, CsError.OK);
+                .putHeader(VoteQuorumMessages.NODELIST_EVENT, writer.length(), CsError.OK);
+        sequencer.sendQuorumEvent(tracker.session, writer);
     }
 }

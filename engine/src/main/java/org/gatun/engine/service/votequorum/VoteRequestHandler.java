@@ -1,5 +1,6 @@
 package org.gatun.engine.service.votequorum;
 
+import org.gatun.engine.service.EventSequencer;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.ipc.api.CsError;
@@ -11,9 +12,15 @@ final class VoteRequestHandler {
     private final QuorumCalculator count;
     private final VoteMessages messages;
     private final Qdevice qdevice;
+    private final EventSequencer sequencer;
     private final MessageWriter writer = new MessageWriter();
 
-    VoteRequestHandler(final QuorumCalculator count, final VoteMessages messages, final Qdevice qdevice) {
+    VoteRequestHandler(
+            final QuorumCalculator count,
+            final VoteMessages messages,
+            final Qdevice qdevice,
+            final EventSequencer sequencer) {
+        this.sequencer = sequencer;
         this.count = count;
         this.messages = messages;
         this.qdevice = qdevice;
@@ -32,16 +39,16 @@ final class VoteRequestHandler {
                     .putInt(VoteQuorumMessages.INFO_HIGHEST, count.highestExpected())
                     .putInt(VoteQuorumMessages.INFO_TOTAL, count.votesOfMembers() + deviceVotes)
                     .putInt(VoteQuorumMessages.INFO_QUORUM, count.quorum)
-                    .putInt(VoteQuorumMessages.INFO_FLAGS, flags(node))
+                    .putInt(VoteQuorumMessages.INFO_FLAGS, flags(session, node))
                     .putInt(VoteQuorumMessages.INFO_QDEVICE_VOTES, count.device.votes)
                     .putText(VoteQuorumMessages.INFO_QDEVICE_NAME, VoteQuorumMessages.NAME_CAPACITY, qdevice.name());
         }
         writer.reply(session, VoteQuorumMessages.INFO_RESPONSE, node == null ? CsError.NOT_EXIST : CsError.OK);
     }
 
-    private int flags(final VoteNode node) {
+    private int flags(final ClientSession session, final VoteNode node) {
         return bit(count.settings.twoNode(), VoteQuorumMessages.INFO_FLAG_TWO_NODE)
-                | bit(count.quorate, VoteQuorumMessages.INFO_FLAG_QUORATE)
+                | bit(count.quorate && !sequencer.hidesQuorumFrom(session), VoteQuorumMessages.INFO_FLAG_QUORATE)
                 | bit(count.settings.waitForAll(), VoteQuorumMessages.INFO_FLAG_WAIT_FOR_ALL)
                 | bit(count.isLastManStanding(), VoteQuorumMessages.INFO_FLAG_LAST_MAN_STANDING)
                 | bit(count.settings.tieBreaker().isOn(), VoteQuorumMessages.INFO_FLAG_AUTO_TIE_BREAKER)

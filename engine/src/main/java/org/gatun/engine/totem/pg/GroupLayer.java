@@ -55,7 +55,6 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     private RingId servicesRingId = RingId.NONE;
     private int maxUnits;
     private int reserved;
-    private boolean isQuorate;
 
     // The commands that wait for applyCommands, because the services may run inside a call of the ring.
     private QuorumRule quorumRule;
@@ -202,16 +201,6 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     }
 
     @Override
-    public long stayAloneIfEvicted() {
-        return !isQuorate && ring.ringId().equals(servicesRingId) ? ring.stayAloneIfEvicted() : 0;
-    }
-
-    @Override
-    public void resumeMerging() {
-        ring.resumeMerging();
-    }
-
-    @Override
     public void forceGather() {
         ring.forceGather();
     }
@@ -219,7 +208,6 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     @Override
     public void updateQuorumRule(final QuorumRule rule) {
         quorumRule = rule;
-        isQuorate = rule != QuorumRule.NONE;
     }
 
     /** Returns whether {@link #applyCommands} is due. */
@@ -251,6 +239,11 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     @Override
     public void onUnacknowledgedMessages() {
         services.onUnacknowledgedMessages();
+    }
+
+    @Override
+    public void onContestedMessages() {
+        services.onContestedMessages();
     }
 
     @Override

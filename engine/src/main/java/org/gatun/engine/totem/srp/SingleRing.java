@@ -55,7 +55,7 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
  *  recovery     operational  two rotations after all recovery messages were received everywhere
  *  recovery     gather       token lost; join of a member of the new ring; failed to receive; interface;
  *                            a member of the new ring is excluded
- *  any          commit       the fencing deadline, or a deferred merge: through gather, to a ring of this node alone
+ *  any          commit       the fencing deadline: through gather, to a ring of this node alone
  * </pre>
  */
 public final class SingleRing implements TransportListener {
@@ -380,17 +380,6 @@ public final class SingleRing implements TransportListener {
     /** Returns whether this node continues alone because a quorum has evicted it, and has not reported that yet. */
     public boolean isEvicted() {
         return membership.deadline.hasExpiredAfterEviction();
-    }
-
-    /** See {@link org.gatun.engine.totem.TotemGroupSender#stayAloneIfEvicted}. */
-    public long stayAloneIfEvicted() {
-        ring.setStaysAlone(membership.isAloneAfterEviction());
-        return ring.staysAlone() ? ring.detector.timeoutNs() : 0;
-    }
-
-    /** Ends the effect of {@link #stayAloneIfEvicted}. */
-    public void resumeMerging() {
-        ring.setStaysAlone(false);
     }
 
     /** Returns whether this node keeps the token until the next burst of its visit is due. */

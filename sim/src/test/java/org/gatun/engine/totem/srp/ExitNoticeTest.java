@@ -72,12 +72,14 @@ final class ExitNoticeTest {
         cluster.run(5);
     }
 
-    /** Returns whether node 1 has a ring of its own on its way to one with the given members. */
-    private static boolean continuesAloneBefore(final ScriptedRing cluster, final int... members) {
+    /** Returns whether node 1 reports a loss of quorum on its way to a ring with the given members. */
+    private static boolean reportsLossBefore(final ScriptedRing cluster, final int... members) {
         cluster.run(3L * timeoutMs(cluster));
         assertTrue(cluster.node(1).operational(members));
         assertTrue(cluster.node(1).firstHeldEvent >= 0 && cluster.node(1).events.contains("1:1"));
-        return cluster.node(1).views.stream().anyMatch(view -> view.members().size() == 1);
+        assertTrue(
+                cluster.node(1).views.stream().allMatch(view -> view.members().size() > 1));
+        return cluster.node(1).hasContestedMessages;
     }
 
     /** The other node of two cannot have had a quorum, whichever engine it runs now. */
@@ -94,7 +96,7 @@ final class ExitNoticeTest {
                 cluster.node(2).capabilities.clear();
             }
             cluster.node(2).start();
-            assertFalse(continuesAloneBefore(cluster, 1, 2));
+            assertFalse(reportsLossBefore(cluster, 1, 2));
         }
     }
 
@@ -147,8 +149,10 @@ final class ExitNoticeTest {
             }
             cluster.loss = hop -> false;
             assertEquals(
-                    interlude == Interlude.QUORUM || interlude == Interlude.COMMON_WRITE || interlude == Interlude.QUORUM_WITHOUT_RING_ID_FILES,
-                    continuesAloneBefore(cluster, 1, 2, 3));
+                    interlude == Interlude.QUORUM
+                            || interlude == Interlude.COMMON_WRITE
+                            || interlude == Interlude.QUORUM_WITHOUT_RING_ID_FILES,
+                    reportsLossBefore(cluster, 1, 2, 3));
         }
     }
 

@@ -406,8 +406,8 @@ final class FencingDeadlineTest {
         cluster.loss = hop -> IntStream.of(ids).anyMatch(id -> hop.from() == id || hop.to().id == id);
     }
 
-    /** Heals the network, resumes nodes, and returns whether node 1 continues alone before it stays in the merged ring. */
-    private static boolean defersMerge(final ScriptedRing cluster, final int[] merged, final int... resumed) {
+    /** Heals the network, resumes nodes, and returns whether node 1 reports a loss of quorum before that of the merged ring. */
+    private static boolean reportsLoss(final ScriptedRing cluster, final int[] merged, final int... resumed) {
         final ScriptedNode node = cluster.node(1);
         cluster.loss = hop -> false;
         IntStream.of(resumed).forEach(id -> cluster.node(id).resume(false));
@@ -415,12 +415,13 @@ final class FencingDeadlineTest {
                 "the merge",
                 2 * deadlineMs(cluster),
                 all -> !node.views.isEmpty() && node.operational(merged) && !node.isSynchronising);
-        return node.views.stream().anyMatch(view -> view.members().equals(List.of(1)));
+        return node.hasContestedMessages
+                || node.views.stream().anyMatch(view -> view.members().equals(List.of(1)));
     }
 
     /** Node 3 alone later makes a quorum with the nodes that it has evicted. */
     @Test
-    void shouldContinueAloneBeforeMergingWithAnyNodeThatHasEvictedIt() {
+    void shouldReportTheLossWhenMergingWithAnyNodeThatHasEvictedIt() {
         try (ScriptedRing cluster = busyRing(5, 0, false)) {
             sendUnacknowledged(cluster);
             pauseBehindACut(cluster, 1, 2);
@@ -431,14 +432,14 @@ final class FencingDeadlineTest {
             cluster.node(5).kill();
             cluster.runUntil(
                     "a ring of one", deadlineMs(cluster), all -> all.node(3).operational(3));
-            assertTrue(defersMerge(cluster, new int[] {1, 2, 3}, 1, 2));
+            assertTrue(reportsLoss(cluster, new int[] {1, 2, 3}, 1, 2));
         }
     }
 
     /** Nodes 2 and 3 evict node 1 and crash. Node 2 returns, and as a C node cannot report that it has restarted. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldMergeAtOnceIfTheEvictorHasRestarted(final boolean asCorosync) {
+    void shouldKeepTheQuorumIfTheEvictorHasRestarted(final boolean asCorosync) {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {
             sendUnacknowledged(cluster);
             pauseBehindACut(cluster, 1);
@@ -451,14 +452,14 @@ final class FencingDeadlineTest {
             cluster.node(2).start();
             cluster.run(100);
 
-            assertEquals(asCorosync, defersMerge(cluster, new int[] {1, 2}, 1));
+            assertEquals(asCorosync, reportsLoss(cluster, new int[] {1, 2}, 1));
         }
     }
 
     /** Node 3 alone cannot have delivered anything. No clock decides that. */
     @ParameterizedTest
     @ValueSource(ints = {0, 40, 80})
-    void shouldMergeAtOnceWithARestartedNodeAfterAnyPause(final int percentOfTimeout) {
+    void shouldKeepTheQuorumWithARestartedNodeAfterAnyPause(final int percentOfTimeout) {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {
             sendUnacknowledged(cluster);
             cluster.node(2).kill();
@@ -467,14 +468,14 @@ final class FencingDeadlineTest {
             cluster.run(timeoutMs(cluster) * percentOfTimeout / 100);
             cluster.node(2).start();
 
-            assertFalse(defersMerge(cluster, new int[] {1, 2}, 1));
+            assertFalse(reportsLoss(cluster, new int[] {1, 2}, 1));
         }
     }
 
     /** Nodes 2 and 3 have not formed a ring of their own, but they come without the message. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldDeferAMergeUntilItHasReportedThatItHasNoQuorum(final boolean hasSent) {
+    void shouldReportTheLossIfAMergeInterruptsItsOwnRing(final boolean hasSent) {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {
             final ScriptedNode node = cluster.node(1);
             node.holdsSynchronisation = true;
@@ -487,21 +488,22 @@ final class FencingDeadlineTest {
             cluster.runUntil("a ring of one", deadlineMs(cluster), all -> node.operational(1));
             node.views.clear();
             node.holdsSynchronisation = false;
-            assertEquals(hasSent, defersMerge(cluster, new int[] {1, 2, 3}, 2, 3));
+            assertEquals(hasSent, reportsLoss(cluster, new int[] {1, 2, 3}, 2, 3));
         }
     }
 
     /** The others time out one by one. Two of three may have delivered more before that, but one of two cannot. */
     @ParameterizedTest
     @CsvSource({"2, false", "3, true"})
-    void shouldDeferAMergeOnlyIfTheDepartedMembersAreAQuorum(final int nodes, final boolean defers) {
+    void shouldReportTheLossOnlyIfTheDepartedMembersAreAQuorum(final int nodes, final boolean reports) {
         try (ScriptedRing cluster = busyRing(nodes, 0, false)) {
             sendUnacknowledged(cluster);
             cluster.node(1).pause();
             cluster.nodes.subList(1, nodes).forEach(node -> node.ring.updateQuorumRule(QuorumRule.NONE));
             cluster.run(3 * deadlineMs(cluster));
             assertEquals(
-                    defers, defersMerge(cluster, IntStream.rangeClosed(1, nodes).toArray(), 1));
+                    reports,
+                    reportsLoss(cluster, IntStream.rangeClosed(1, nodes).toArray(), 1));
         }
     }
 
@@ -516,7 +518,7 @@ final class FencingDeadlineTest {
             cluster.runUntil("a ring of one", deadlineMs(cluster), all -> node.operational(1));
             node.views.clear();
             node.holdsSynchronisation = false;
-            assertTrue(defersMerge(cluster, new int[] {1, 2}, 2));
+            assertTrue(reportsLoss(cluster, new int[] {1, 2}, 2));
         }
     }
 
@@ -529,7 +531,7 @@ final class FencingDeadlineTest {
             cluster.runUntil(
                     "the eviction", deadlineMs(cluster), all -> all.node(2).operational(2));
             cluster.run(100);
-            assertFalse(defersMerge(cluster, new int[] {1, 2}, 1));
+            assertFalse(reportsLoss(cluster, new int[] {1, 2}, 1));
             cluster.run(100);
             assertTrue(cluster.node(2).events.contains("1:2"));
         }
@@ -543,7 +545,7 @@ final class FencingDeadlineTest {
             pauseBehindACut(cluster, 1, 2);
             cluster.run(deadlineMs(cluster));
             cluster.node(3).ring.updateQuorumRule(new Majority(1, 0));
-            assertFalse(defersMerge(cluster, new int[] {1, 2, 3}, 1, 2));
+            assertFalse(reportsLoss(cluster, new int[] {1, 2, 3}, 1, 2));
             assertEquals(-1, cluster.node(1).firstHeldEvent);
         }
     }

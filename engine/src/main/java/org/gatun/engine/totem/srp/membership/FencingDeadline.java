@@ -23,7 +23,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *  RUNNING  the deadline has passed, and the node waits  RUNNING  checked again after one join interval
  *  RUNNING  the deadline has passed, otherwise           EXPIRED  the node forms a ring of its own
  *  RUNNING  evicted, it proposes a ring without quorum   EXPIRED  the same
- *  any      it fails to receive, or must defer a merge   EXPIRED  the same, through {@link #expire}
+ *  any      it fails to receive                          EXPIRED  the same, through {@link #expire}
  *  any      a ring starts working                        STOPPED
  * </pre>
  * The node waits beyond the deadline while all members of the lost ring, or enough nodes to be quorate by the {@link
@@ -191,16 +191,11 @@ public final class FencingDeadline {
     }
 
     /**
-     * Returns true from the moment that the node gives up its quorum until it has reported that, and for as long as it
-     * then {@linkplain RingContext#staysAlone stays alone}. It ignores all other nodes meanwhile,
-     * and so must not announce itself: they would wait for it, while a quorum device waits for their ring.
+     * Returns true from the moment that the node gives up its quorum until it has reported that. It ignores all other nodes
+     * meanwhile, and so must not announce itself: they would wait for it, while a quorum device waits for their ring.
      */
     public boolean hasExpired() {
-        return state == State.EXPIRED || ring.staysAlone();
-    }
-
-    boolean isEvicted() {
-        return isEvicted;
+        return state == State.EXPIRED;
     }
 
     /** Returns true if the deadline {@linkplain #hasExpired has expired} on a node that a quorum has evicted. */

@@ -6,9 +6,8 @@ import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
- * Decides whether a node may keep its quorum although a ring has ended with messages that no quorum is known to hold.
- * Clients get those messages after the next quorum report. They may take them for completed writes only if no other
- * node has completed writes that this one lacks.
+ * Decides whether clients may read, with the quorum of a merged ring, the last messages of a ring that no quorum is known to
+ * hold. They take those for completed writes, which is right only if no other node has completed writes that this one lacks.
  *
  * <p>The <em>survivors</em> are the transitional members of that ring. Their messages are <em>contested</em> if:
  *
@@ -21,28 +20,20 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * A member that has restarted counts as crashed: what it knew is lost.
  *
  * <pre>
- *  from       event                                       to         effect
- *  NONE       a ring ends with unconfirmed messages       HELD       the services hold their events
- *  HELD       newcomers join, and one of the rules holds  CONTESTED  the node forms a ring of its own
- *  CONTESTED  newcomers join                              CONTESTED  the same
- *  any        the services have reported the quorum       NONE       they release the events
+ *  from   event                                       to     effect
+ *  empty  a ring ends with unconfirmed messages       held   the services hold their events
+ *  held   newcomers join, and one of the rules holds  empty  clients read them without quorum
+ *  held   the services have reported the quorum       empty  clients read them with that state
  * </pre>
  *
  * The model is {@code src/test/spin/uniform.pml} with {@code -DMERGES}. Confined to the ring thread.
  */
 final class HeldMessages {
-    private enum State {
-        NONE,
-        HELD,
-        CONTESTED
-    }
-
     private final RingContext ring;
     private final NodeSet survivors = new NodeSet();
     /** The other members of the messages' ring, except for those that have shown that they know nothing of it. */
     private final NodeSet departed = new NodeSet();
 
-    private State state = State.NONE;
     private long ringSeq;
 
     HeldMessages(final RingContext ring) {
@@ -51,39 +42,31 @@ final class HeldMessages {
 
     /** Called if the installed ring ends with unconfirmed messages, before the next one is installed. */
     void hold(final NodeSet transitional) {
-        state = State.HELD;
         ringSeq = ring.oldRing.seq();
         survivors.set(transitional);
         departed.setDifference(ring.members(), transitional);
     }
 
-    void onSynchronised() {
-        state = State.NONE;
+    void release() {
+        ringSeq = 0;
     }
 
     boolean isEmpty() {
-        return state == State.NONE;
-    }
-
-    /** Returns whether clients must not get the messages while this node reports quorum. */
-    boolean areContested() {
-        return state == State.CONTESTED;
+        return ringSeq == 0;
     }
 
     /** Returns the sequence number of the messages' ring, or 0 if none are held. */
     long ringSeq() {
-        return isEmpty() ? 0 : ringSeq;
+        return ringSeq;
     }
 
     /** Applies the rules to a ring that is being installed, given its commit token and the nodes that join. */
-    void onInstall(final CommitToken token, final NodeSet newcomers) {
-        if (state != State.HELD || newcomers.size() == 0) {
-            return;
+    boolean areContested(final CommitToken token, final NodeSet newcomers) {
+        if (isEmpty() || newcomers.size() == 0) {
+            return false;
         }
         final boolean isContested = token.capabilities == 0 ? mayOthersHaveQuorum() : isContestedBy(token, newcomers);
-        if (isContested || ring.keepsQuorum(departed)) {
-            state = State.CONTESTED;
-        }
+        return isContested || ring.keepsQuorum(departed);
     }
 
     /** A C member removes what the other members have written into the commit token, so only the votes can decide. */

@@ -501,7 +501,7 @@ public final class Membership {
     public void install(final long nowNs) {
         excluded.setDifference(ring.members(), ring.newMembers());
         excluded.setDifference(excluded, detector.departed());
-        final boolean defersMerge = recovery.enterOperational(leaving);
+        recovery.enterOperational(leaving);
         detector.onInstall();
         deadline.onInstall(nowNs);
         filter.onInstall();
@@ -513,22 +513,11 @@ public final class Membership {
         proposal.onInstall();
         leaving.clear();
         ring.pauseDetector.restart(nowNs);
-        if (defersMerge) {
-            ring.trace.mergeDeferred();
-            deadline.expire(nowNs);
-        }
-    }
-
-    /** Returns whether this node is alone because a quorum may have continued without it, and has not reported that yet. */
-    public boolean isAloneAfterEviction() {
-        return ring.state() == RingState.OPERATIONAL
-                && ring.members().size() == 1
-                && (deadline.isEvicted() || recovery.held.areContested());
     }
 
     /** Called when the services have reported the quorum of the installed ring. */
     public void onSynchronised() {
-        recovery.held.onSynchronised();
+        recovery.held.release();
         if (ring.state() == RingState.OPERATIONAL) {
             deadline.onSynchronised();
             commit.onSynchronised();

@@ -181,10 +181,8 @@ public final class Recovery {
      * the new ring.
      *
      * @param leaving the nodes that have sent a leave message
-     * @return true if clients must learn of the loss of quorum before they get those messages, and other nodes have joined
-     *     that could make the new ring quorate. This node must then form a ring of its own first. See {@link HeldMessages}.
      */
-    boolean enterOperational(final NodeSet leaving) {
+    void enterOperational(final NodeSet leaving) {
         check(
                 ring.state() == RingState.RECOVERY && rotationCounter == 2,
                 "a ring is installed only after its recovery is complete");
@@ -205,7 +203,11 @@ public final class Recovery {
         left.setDifference(ring.members(), transMembers);
         joined.setDifference(ring.newMembers(), transMembers);
         failed.setDifference(left, leaving);
-        held.onInstall(committed, joined);
+        if (held.areContested(committed, joined)) {
+            held.release();
+            ring.trace.messagesContested();
+            ring.listener.onContestedMessages();
+        }
         ring.install(committed.capabilities);
         final RingId id = ring.id();
         ring.listener.onConfigurationChange(true, id, transMembers.toArray(), left.toArray(), new int[0]);
@@ -217,6 +219,5 @@ public final class Recovery {
         receiveWindow.adoptRecoveryQueue();
         ring.trace.membershipFormed(id, ring.members().toArray(), joined.toArray(), left.toArray(), failed.toArray());
         ring.enter(RingState.OPERATIONAL, null);
-        return held.areContested() && joined.size() > 0;
     }
 }

@@ -505,7 +505,6 @@ public final class McastSender {
      */
     private boolean isQuiet(final long nowNs) {
         return ring.isIsolated(nowNs)
-                || ring.staysAlone()
                 || waitingTransAck && ring.newMembers().size() == 1 && ring.offers(ProtocolExtension.LINK_STATE);
     }
 

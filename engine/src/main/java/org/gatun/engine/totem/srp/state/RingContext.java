@@ -57,7 +57,6 @@ public final class RingContext {
     private int capabilities;
     private int committedCapabilities;
     private long peerHeardNs;
-    private boolean staysAlone;
 
     public RingContext(
             final TotemParameters parameters,
@@ -195,15 +194,6 @@ public final class RingContext {
         return newMembers.size() == 1
                 && offers(ProtocolExtension.LINK_STATE)
                 && nowNs - peerHeardNs >= parameters.consensus() * 1_000_000L;
-    }
-
-    /** Returns whether this node must neither merge nor announce itself, because it waits for its clients. */
-    public boolean staysAlone() {
-        return staysAlone;
-    }
-
-    public void setStaysAlone(final boolean stays) {
-        staysAlone = stays;
     }
 
     public boolean isRep() {

@@ -58,8 +58,8 @@ public interface RingEventListener {
     /** Reports that no working ring has replaced the lost one in time, so that this node forms a ring of its own. */
     default void fencingDeadlineExpired() {}
 
-    /** Reports that this node forms a ring of its own before a merge, because of messages that no quorum may hold. */
-    default void mergeDeferred() {}
+    /** Called when this node merges with nodes that may have continued without its last messages. */
+    default void messagesContested() {}
 
     /**
      * Reports that the set of dead or lossy links between running nodes has changed and has since been stable for a

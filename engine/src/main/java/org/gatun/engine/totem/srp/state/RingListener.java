@@ -12,6 +12,9 @@ public interface RingListener {
     /** See {@link org.gatun.engine.totem.TotemGroupListener#onUnacknowledgedMessages}. */
     void onUnacknowledgedMessages();
 
+    /** See {@link org.gatun.engine.totem.TotemGroupListener#onContestedMessages}. */
+    default void onContestedMessages() {}
+
     /** Reports a configuration change. The listener may retain the arrays. */
     void onConfigurationChange(boolean transitional, RingId ringId, int[] members, int[] left, int[] joined);
 

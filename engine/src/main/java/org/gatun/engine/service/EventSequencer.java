@@ -1,0 +1,211 @@
+package org.gatun.engine.service;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.gatun.engine.config.model.TotemTunables;
+import org.gatun.engine.log.Loggers;
+import org.gatun.ipc.server.ClientSession;
+import org.slf4j.Logger;
+
+/**
+ * Orders the events of a client process across its cpg and quorum connections, which it may read at any time.
+ *
+ * <p>From an eviction until its next quorum, a node delivers <em>minority messages</em>, which the other nodes may never
+ * get. <b>Invariant:</b> a process reads those after a report that quorum is lost, and before the report that it is back.
+ * If the node merges without losing its quorum, only the processes that get such a message are sent that first report.
+ * Neither the ring nor any other process waits for a late one.
+ *
+ * <pre>
+ *  event                   after               waits until the process has read
+ *  any message             a quorum event      its quorum events
+ *  any other event         a minority message  its cpg events
+ *  any                     one that waits      the same
+ * </pre>
+ *
+ * A process may never read one of its connections. So each of the first two rules waits for at most token +
+ * consensus. The model is {@code src/test/spin/late.pml}. Does not
+ * allocate while the node has quorum and no event waits. Confined to the ring thread.
+ */
+public final class EventSequencer {
+    private static final Logger LOGGER = Loggers.get("CPG");
+    /** A client does not signal that it has read an event, so its queues are polled. */
+    private static final long POLL_NS = 10_000_000L;
+    /** The bytes that may wait for all processes together. A full send queue has 12 MiB. */
+    private static final int CAPACITY = 16 << 20;
+    /** An upper estimate of the bytes that a waiting event takes besides its content. */
+    private static final int EVENT_OVERHEAD = 512;
+
+    /** The types of event that the rules distinguish. */
+    public enum Kind {
+        /** Any event of the quorum or votequorum service. */
+        QUORUM,
+        /** A cpg message, or a fragment of one. */
+        MESSAGE,
+        /** Any other ordered cpg event. */
+        VIEW
+    }
+
+    private record Event(ClientSession session, Kind kind, boolean isMinority, MemorySegment bytes, int headLength) {}
+
+    private static final class Client {
+        private final ArrayDeque<Event> waiting = new ArrayDeque<>();
+        /** Whether a report of the loss of quorum has been sent or queued. */
+        private boolean isInformed;
+
+        private boolean mayHaveUnreadQuorum = true;
+        private boolean mayHaveUnreadMinority;
+        private long waitingSinceNs;
+    }
+
+    private final ServiceManager manager;
+    private final ServiceTimers.Timer timer;
+    /** By process id. Processes in other PID namespaces share the id 0, and so wait for each other. */
+    private final Map<Integer, Client> clients = new HashMap<>();
+
+    private boolean isQuorate = true;
+    private boolean isInMinority;
+    private long waitingBytes;
+
+    EventSequencer(final ServiceManager manager) {
+        this.manager = manager;
+        this.timer = manager.timers.create(this::poll);
+    }
+
+    /** Makes all messages count as minority messages until the next report of quorum. */
+    void beginMinority() {
+        isInMinority = true;
+        manager.dispatcher().sessionsOf(Service::reportsQuorum).forEach(session -> {
+            clients.computeIfAbsent(session.pid(), _ -> new Client()).isInformed |= !isQuorate;
+        });
+    }
+
+    boolean isQuorate() {
+        return isQuorate;
+    }
+
+    /** Called when the node reports its quorum state to all clients. */
+    public void onQuorumState(final boolean quorate) {
+        isQuorate = quorate;
+        isInMinority &= !quorate;
+        clients.values().forEach(client -> client.isInformed = !quorate);
+        if (!clients.isEmpty()) {
+            timer.start(POLL_NS);
+        }
+    }
+
+    /** Returns whether a query must find no quorum, because the process may still be reading minority messages. */
+    public boolean hidesQuorumFrom(final ClientSession session) {
+        final Client client = clientOf(session);
+        return client != null
+                && (client.isInformed
+                        || client.mayHaveUnreadMinority
+                        || client.waiting.stream().anyMatch(Event::isMinority));
+    }
+
+    /** Returns whether events wait for the process of a session. */
+    public boolean isDelaying(final ClientSession session) {
+        final Client client = clientOf(session);
+        return client != null && !client.waiting.isEmpty();
+    }
+
+    private Client clientOf(final ClientSession session) {
+        return clients.isEmpty() ? null : clients.get(session.pid());
+    }
+
+    /** Sends or queues an event that consists of a head, with its header, and a possibly empty body. The bytes are copied. */
+    public void send(
+            final ClientSession session,
+            final Kind kind,
+            final MemorySegment head,
+            final int headLength,
+            final MemorySegment body,
+            final long offset,
+            final int length) {
+        final Client client = clientOf(session);
+        final boolean isMinority = isInMinority && kind == Kind.MESSAGE;
+        if (client != null && isMinority && !client.isInformed) {
+            client.isInformed = true;
+            manager.loaded().forEach(service -> service.reportQuorumLoss(session.pid()));
+        }
+        if (client == null || client.waiting.isEmpty() && admit(session.pid(), client, kind, isMinority, false)) {
+            session.event(head, 0, headLength, body, offset, length);
+            return;
+        }
+        if (client.waiting.isEmpty()) {
+            client.waitingSinceNs = manager.timers.nowNs();
+            timer.start(POLL_NS);
+        }
+        final MemorySegment bytes = Arena.ofAuto().allocate((long) headLength + length, Long.BYTES);
+        MemorySegment.copy(head, 0, bytes, 0, headLength);
+        MemorySegment.copy(body, offset, bytes, headLength, length);
+        client.waiting.add(new Event(session, kind, isMinority, bytes, headLength));
+        waitingBytes += bytes.byteSize() + EVENT_OVERHEAD;
+        if (waitingBytes > CAPACITY) {
+            // The connections have larger queues, and disconnect a client that exceeds them.
+            poll();
+        }
+    }
+
+    /** Sends or queues an event of a quorum service, whose header has been written. */
+    public void sendQuorumEvent(final ClientSession session, final MessageWriter event) {
+        send(session, Kind.QUORUM, event.segment(), event.length(), event.segment(), 0, 0);
+    }
+
+    /** Returns whether an event may be sent now, and if so records that it is. */
+    private boolean admit(
+            final int pid, final Client client, final Kind kind, final boolean isMinority, final boolean isOverdue) {
+        if (kind == Kind.MESSAGE && client.mayHaveUnreadQuorum && hasUnread(pid, Service::reportsQuorum)
+                || !isMinority && client.mayHaveUnreadMinority && hasUnread(pid, Service::deliversMessages)) {
+            if (!isOverdue) {
+                return false;
+            }
+            LOGGER.warn(
+                    "A client has not read its events since this node was cut off, and may misjudge its last writes: pid={}",
+                    pid);
+        }
+        client.mayHaveUnreadQuorum = kind == Kind.QUORUM || kind == Kind.VIEW && client.mayHaveUnreadQuorum;
+        client.mayHaveUnreadMinority = isMinority;
+        return true;
+    }
+
+    private boolean hasUnread(final int pid, final Predicate<Service> services) {
+        return manager.dispatcher()
+                .sessionsOf(services)
+                .anyMatch(session -> session.pid() == pid && session.hasUnreadEvents());
+    }
+
+    private void poll() {
+        final boolean isFull = waitingBytes > CAPACITY;
+        clients.forEach((pid, client) -> sendWaiting(pid, client, isFull));
+        clients.values().removeIf(client -> !isInMinority && client.waiting.isEmpty());
+        if (waitingBytes > 0) {
+            timer.start(POLL_NS);
+        }
+    }
+
+    private void sendWaiting(final int pid, final Client client, final boolean isFull) {
+        final long nowNs = manager.timers.nowNs();
+        final long timeoutNs = effectiveNs("token") + effectiveNs("consensus");
+        for (Event event = client.waiting.peek(); event != null; event = client.waiting.peek()) {
+            if (!admit(
+                    pid, client, event.kind, event.isMinority, isFull || nowNs - client.waitingSinceNs >= timeoutNs)) {
+                return;
+            }
+            client.waiting.remove();
+            client.waitingSinceNs = nowNs;
+            waitingBytes -= event.bytes.byteSize() + EVENT_OVERHEAD;
+            if (manager.dispatcher().isConnected(event.session)) {
+                final int length = (int) event.bytes.byteSize() - event.headLength;
+                event.session.event(event.bytes, 0, event.headLength, event.bytes, event.headLength, length);
+            }
+        }
+    }
+
+    private long effectiveNs(final String timeout) {
+        return manager.config.getU32(TotemTunables.EFFECTIVE_PREFIX + timeout, 0) * 1_000_000L;
+    }
+}

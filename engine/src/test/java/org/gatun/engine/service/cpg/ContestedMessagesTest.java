@@ -1,0 +1,133 @@
+package org.gatun.engine.service.cpg;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.service.TestNode;
+import org.gatun.engine.service.TestRing;
+import org.gatun.engine.service.TestSession;
+import org.gatun.engine.service.quorum.QuorumService;
+import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.message.QuorumMessages;
+import org.gatun.ipc.message.RequestHeader;
+import org.junit.jupiter.api.Test;
+
+/** Tests the order of a process's quorum and cpg events when its node merges with a contested message. */
+final class ContestedMessagesTest {
+    private static final int TIMEOUT_MS = 2200;
+
+    private final TestRing ring = new TestRing();
+    private final QuorumService service = new QuorumService();
+    private final TestNode node = new TestNode(ring, 1, new CpgService(), service);
+    private final CpgClient writer;
+    private final CpgClient withoutQuorum;
+    private final TestSession quorum;
+    private final TestSession bystander;
+    private long nowMs;
+
+    ContestedMessagesTest() {
+        node.config().put("runtime.config.totem.token", ConfigValue.ofU32(1000));
+        node.config().put("runtime.config.totem.consensus", ConfigValue.ofU32(1200));
+        ring.install(1);
+        ring.run();
+        writer = new CpgClient(node, 100);
+        withoutQuorum = new CpgClient(node, 101);
+        quorum = track(100);
+        bystander = track(102);
+        writer.join("g");
+        withoutQuorum.join("g");
+        ring.run();
+        writer.events();
+        withoutQuorum.events();
+
+        node.manager().onUnacknowledgedMessages();
+        writer.multicast("contested");
+        ring.run();
+        node.manager().onContestedMessages();
+        service.onQuorumState(true, new int[] {1});
+    }
+
+    private MemorySegment call(final TestSession session, final int id, final int argument) {
+        final MemorySegment request = Arena.ofAuto().allocate(QuorumMessages.ARGUMENT_REQUEST_LENGTH, Long.BYTES);
+        RequestHeader.put(request, 0, id, QuorumMessages.ARGUMENT_REQUEST_LENGTH);
+        Marshal.putInt(request, QuorumMessages.ARGUMENT, argument);
+        return node.call(QuorumService.ID, session, request);
+    }
+
+    private TestSession track(final int pid) {
+        final TestSession session = node.connect(QuorumService.ID, pid);
+        call(session, QuorumMessages.TRACK_START, QuorumMessages.TRACK_CHANGES_ONLY);
+        return session;
+    }
+
+    private int query(final TestSession session) {
+        return Marshal.getInt(call(session, QuorumMessages.GET_QUORATE, 0), QuorumMessages.RESULT);
+    }
+
+    private static List<Integer> reports(final TestSession session) {
+        return session.takeEvents().stream()
+                .map(event -> Marshal.getInt(event, QuorumMessages.NOTIFICATION_QUORATE))
+                .toList();
+    }
+
+    private void run(final int ms) {
+        nowMs += ms;
+        node.doWork(nowMs * 1_000_000);
+    }
+
+    @Test
+    void shouldSendEachEventWhenThePreviousOneHasBeenRead() {
+        withoutQuorum.multicast("later");
+        ring.run();
+        run(TIMEOUT_MS - 100);
+        assertEquals(List.of(), writer.events());
+        assertEquals(List.of(0), reports(quorum));
+        run(10);
+        run(TIMEOUT_MS - 100);
+        assertEquals(List.of(), reports(quorum));
+        assertEquals(0, query(quorum));
+        assertEquals(1, writer.events().size());
+        run(10);
+        assertEquals(List.of(), writer.events());
+        assertEquals(List.of(1), reports(quorum));
+        assertEquals(1, query(quorum));
+        run(10);
+        assertEquals(1, writer.events().size());
+    }
+
+    @Test
+    void shouldNotAffectOtherProcesses() {
+        assertEquals(1, withoutQuorum.events().size());
+        assertEquals(List.of(1), reports(bystander));
+        assertEquals(1, query(bystander));
+    }
+
+    @Test
+    void shouldStopWaitingAfterTokenAndConsensus() {
+        run(TIMEOUT_MS);
+        assertEquals(1, writer.events().size());
+    }
+
+    @Test
+    void shouldStopWaitingForAClosedConnection() {
+        writer.disconnect();
+        assertEquals(List.of(0), reports(quorum));
+        run(10);
+        assertEquals(List.of(1), reports(quorum));
+        assertFalse(writer.session().hasUnreadEvents());
+    }
+
+    @Test
+    void shouldStopWaitingWhenSixteenMebibytesWait() {
+        for (int i = 0; i < 32; i++) {
+            assertFalse(writer.session().hasUnreadEvents());
+            withoutQuorum.multicast("x".repeat(1 << 19));
+            ring.run();
+        }
+        assertEquals(33, writer.session().takeEvents().size());
+    }
+}
