@@ -15,7 +15,9 @@ import org.gatun.engine.totem.srp.wire.Frame;
  * ring holds it. The body of a request is a u64 id, which the grant echoes.
  *
  * <p><b>Invariant.</b> At most one window, rounded up to a frame, is in flight to a member. The windows of all members
- * together occupy a port of 10 Mbit/s for at most an eighth of the token timeout: the supported envelope.
+ * together occupy a port of 10 Mbit/s for at most an eighth of the token timeout: the supported envelope. That
+ * bound excludes the rounding, which adds up to a frame per sender. With {@code link_mode} active or rr, a grant proves
+ * only that one link has drained, which may be the fastest, so the invariant does not hold for a slower one.
  * <pre>
  *  state    event                      action
  *  open     a frame                    send it; if that uses up the window, request credit: waiting
@@ -34,7 +36,7 @@ public final class UnicastSender {
     private static final int PACKET = 1500;
     /** The time for which a packet occupies a port of 10 Mbit/s. */
     private static final long PACKET_NS = 1_200_000;
-    /** A quarter of Linux's default queue length. It limits the window if the token timeout is long. */
+    /** A quarter of Linux's default queue length. It limits the window for each peer, not the sum at a port. */
     private static final int MAX_WINDOW = 250;
     /** Holds the 16 chunks that a replica's transfer has in flight, and the votes among them. */
     private static final int DATAGRAM_QUEUE_BYTES = 160 * 1024;
