@@ -11,8 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
@@ -63,6 +65,7 @@ final class AddressChangeTest {
             new PriorityQueue<>(Comparator.comparingLong(Flight::arrivalMs).thenComparingLong(Flight::order));
     private final List<Datagram> recorded = new ArrayList<>();
     private Predicate<Datagram> isLost = datagram -> false;
+    private final Map<String, Port> ports = new HashMap<>();
     private Random delays;
     private int newPathDelayMs;
     private String totem = KnetNode.ENCRYPTED;
@@ -71,6 +74,20 @@ final class AddressChangeTest {
     private long nowMs = 1000;
 
     private record Flight(long arrivalMs, long order, Datagram datagram) {}
+
+    /** The port of a switch that leads to one address. Its queue is limited in packets. */
+    private record Port(int mbits, int limit, List<Long> departuresNs) {
+        /** Returns the datagram's delay in milliseconds, or -1 if it is dropped. */
+        long enqueue(final Datagram datagram, final long nowNs) {
+            departuresNs.removeIf(atNs -> atNs <= nowNs);
+            if (departuresNs.size() == limit) {
+                return -1;
+            }
+            final long startNs = departuresNs.isEmpty() ? nowNs : departuresNs.getLast();
+            departuresNs.add(startNs + datagram.bytes().length * 8000L / mbits);
+            return (departuresNs.getLast() - nowNs) / MS;
+        }
+    }
 
     @AfterEach
     void close() {
@@ -155,14 +172,15 @@ final class AddressChangeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 0, 500", "0, 100, 500", "40, 0, 1500", "20, 0, 2500"})
-    void shouldFallBackLongAfterAMoveAndReturn(final int lossPercent, final int delayMs, final int withinMs) {
+    @CsvSource({"100, 0, 500, 0", "0, 100, 500, 0", "40, 0, 1500, 40", "20, 0, 2500, 21"})
+    void shouldFallBackLongAfterAMoveAndReturn(
+            final int lossPercent, final int delayMs, final int withinMs, final int seed) {
         totem = "";
         start();
         reloadAll(NEW);
         run(20_000);
         assertUses(NEW);
-        lose("10.0.1.", lossPercent);
+        lose("10.0.1.", lossPercent, new Random(seed));
         newPathDelayMs = delayMs;
         run(withinMs);
         assertUses(OLD);
@@ -187,6 +205,59 @@ final class AddressChangeTest {
         isLost = isLost.and(_ -> random.nextInt(100) < 60);
         run(1500);
         assertUses(OLD);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 8, 1472", "10, 8, 1472", "10, 8, 1000", "1, 1000, 1472"})
+    void shouldNotMoveToASlowerNetwork(final int mbits, final int queue, final int datagramMax) {
+        totem = "";
+        start();
+        shape(NEW, mbits, queue);
+        isLost = datagram -> to(datagram).startsWith("10.0.1.") && datagram.bytes().length > datagramMax;
+        assertStaysUntilRepaired();
+    }
+
+    @Test
+    void shouldNotMoveToANetworkThatLosesOnlyLongPackets() {
+        totem = "";
+        start();
+        lose("10.0.1.", 60);
+        isLost = isLost.and(datagram -> datagram.bytes().length > 1000);
+        assertStaysUntilRepaired();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 8, false", "10, 8, true", "2, 1000, false", "2, 1000, true"})
+    void shouldMoveToAnEquallySlowNetwork(final int mbits, final int queue, final boolean isSameWire) {
+        totem = "";
+        newPathDelayMs = 20;
+        start();
+        shape(OLD, mbits, queue);
+        shape(NEW, mbits, queue);
+        if (isSameWire) {
+            IntStream.range(0, 3).forEach(i -> ports.put(NEW.get(i), ports.get(OLD.get(i))));
+        }
+        reloadAll(NEW);
+        assertUses(NEW);
+        assertEquals(List.of(), log.takeIds("address-fallback"));
+    }
+
+    private void shape(final List<String> addresses, final int mbits, final int queue) {
+        addresses.forEach(address -> ports.put(address, new Port(mbits, queue, new ArrayList<>())));
+    }
+
+    private void assertStaysUntilRepaired() {
+        nodes.forEach(node -> node.reload(NEW));
+        for (int i = 0; i < 200; i++) {
+            run(100);
+            assertUses(OLD);
+        }
+        assertEquals(6, log.takeIds("address-change-pending").size());
+        ports.clear();
+        isLost = datagram -> false;
+        reloadAll(NEW);
+        assertSettledAt(NEW);
+        assertUndisturbed();
     }
 
     @Test
@@ -233,7 +304,10 @@ final class AddressChangeTest {
     }
 
     private void lose(final String subnet, final int percent) {
-        final Random random = new Random(percent);
+        lose(subnet, percent, new Random(percent));
+    }
+
+    private void lose(final String subnet, final int percent, final Random random) {
         isLost = isLost.or(datagram -> to(datagram).startsWith(subnet) && random.nextInt(100) < percent);
     }
 
@@ -585,7 +659,11 @@ final class AddressChangeTest {
                     final int delayMs = delays != null
                             ? delays.nextInt(20)
                             : to(datagram).startsWith("10.0.0.") ? 20 : newPathDelayMs;
-                    flights.add(new Flight(nowMs + 1 + delayMs, recorded.size(), datagram));
+                    final Port port = ports.get(to(datagram));
+                    final long queuedMs = port == null ? 0 : port.enqueue(datagram, nowMs * MS);
+                    if (queuedMs >= 0) {
+                        flights.add(new Flight(nowMs + 1 + delayMs + queuedMs, recorded.size(), datagram));
+                    }
                 }
             }
         }

@@ -17,6 +17,20 @@ final class ControlBudget {
     /** The time at which the reserved slots would end without bursts. */
     private long busyUntilNs = Long.MIN_VALUE;
 
+    private long nextTrainNs = Long.MIN_VALUE;
+
+    /**
+     * Returns true if a {@link PathMigration} may send a train of {@link #BURST} challenges now. Trains have the same
+     * packet rate as requests, but take none of their slots, which would delay handshakes by seconds in a large cluster.
+     */
+    boolean tryTrain(final long nowNs) {
+        if (nowNs < nextTrainNs) {
+            return false;
+        }
+        nextTrainNs = nowNs + BURST * SLOT_NS;
+        return true;
+    }
+
     /**
      * Reserves a slot on each of the links, of which some may be {@code null}.
      *

@@ -101,13 +101,19 @@ public final class ControlFrameSender {
      * moved to the path, that is the size before any path MTU discovery.
      */
     SendResult sendOnPath(final PeerLink link, final PathMigration.Path path, final byte kind, final long nonce) {
+        final boolean isMtuKnown = link.mtu.isFixed() || link.migration.hasMovedTo(path);
+        return sendOnPath(link, path, kind, nonce, isMtuKnown ? link.mtu.length() : PathMtuDiscovery.DATAGRAM_MIN);
+    }
+
+    /** Sends a frame of a {@link PathMigration}, and pads a challenge to a datagram of the given bytes. */
+    SendResult sendOnPath(
+            final PeerLink link, final PathMigration.Path path, final byte kind, final long nonce, final int bytes) {
         putPing(link, kind, sequence, 0);
         KnetFrame.putLong(frame, KnetFrame.PATH, path.outboundId);
         KnetFrame.putLong(frame, KnetFrame.NONCE, nonce);
         int length = KnetFrame.PING_LENGTH;
         if (kind == KnetFrame.PATH_CHALLENGE) {
-            final boolean isMtuKnown = link.mtu.isFixed() || link.migration.hasMovedTo(path);
-            length += keys.inUse().payloadOf(isMtuKnown ? link.mtu.length() : PathMtuDiscovery.DATAGRAM_MIN);
+            length += keys.inUse().payloadOf(bytes);
             Arrays.fill(frame, KnetFrame.PING_LENGTH, length, (byte) 0);
         } else {
             KnetFrame.putHeader(frame, KnetFrame.PONG, nodeId);

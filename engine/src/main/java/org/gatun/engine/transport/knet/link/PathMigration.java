@@ -15,7 +15,8 @@ import org.slf4j.Logger;
  * Moves one link to the addresses of a reloaded configuration while it carries traffic. A <i>path</i> is a local and a
  * remote address. The link sends on its <i>current</i> path, and receives on all paths that it holds. While it holds
  * more than one, it compares them in <i>rounds</i>, each of which sends one challenge on every path. A path <i>misses</i>
- * a round if its answer is lost, or much later than the first. The invariants are:
+ * a round if its answer is lost, or much later than the first. Single challenges cannot reveal a slow port or a short
+ * queue, so the test ends with a <i>train</i>: a burst of long challenges on both paths. The invariants are:
  *
  * <ol>
  *   <li>Paths come only from the configuration. A node answers a challenge only for a path that it holds, and on it.
@@ -30,8 +31,12 @@ import org.slf4j.Logger;
  *  state      event                                                          next state
  *  any        a reload configures another path                               STABLE if only that path is held, MOVED if
  *                                                                            it is current, otherwise TESTING
- *  TESTING    the configured path missed no more of 64 rounds than the       MOVED
+ *  TESTING    the configured path missed no more of 64 rounds than the       TRAIN
  *             current one
+ *  TRAIN      3 rounds later that still holds, and it has lost at most 2     MOVED
+ *             more of the train than the current one
+ *  TRAIN      it has lost the whole of a long train, as with a smaller MTU   TESTING; the next train is short
+ *  TRAIN      any other result                                               HOLD_DOWN
  *  MOVED      it missed twice as many as another path, and 3 more            HOLD_DOWN, on the other path
  *  any        the current path missed 3 rounds in a row, and another none    the other path becomes current: MOVED if it
  *                                                                            is configured, HOLD_DOWN after MOVED
@@ -77,6 +82,13 @@ public final class PathMigration {
     /** The arrival of this round's first answer. */
     private long answerNs = NEVER;
 
+    /** The rounds until the train is judged, or 0 outside TRAIN. Unlike a timeout, rounds wait for a paused peer. */
+    private int trainRounds;
+    /** The nonce of the train's first challenge. The others count up from it. */
+    private long trainNonce;
+
+    private boolean isTrainShort;
+
     private int holdDownIntervals;
     private long holdDownEndNs;
     private long warningNs = NEVER;
@@ -95,6 +107,8 @@ public final class PathMigration {
         private final InetAddress destination;
         /** One bit for each round, the latest lowest. */
         private long misses;
+        /** One bit for each challenge of the train, so that a copy of an answer does not count. */
+        private long trainAnswers;
 
         private boolean hasAnswered;
         private int silentRounds;
@@ -200,12 +214,7 @@ public final class PathMigration {
             endRound(control, table, nowNs);
         }
         if (warningNs <= nowNs && current != configured && (rounds == 0 || configured.missed(1) > 0)) {
-            warningNs = NEVER;
-            LOG.warn(
-                    "Keeping the old addresses: the change of {} is incomplete, because node {} does not answer reliably on {}",
-                    pendingKeys(),
-                    link.peer.nodeId,
-                    configured.toString());
+            warnOnce();
         }
         if (nowNs < roundNs) {
             return roundNs;
@@ -219,6 +228,17 @@ public final class PathMigration {
             }
         }
         return timer.deadlineNs();
+    }
+
+    private void warnOnce() {
+        if (warningNs != NEVER) {
+            warningNs = NEVER;
+            LOG.warn(
+                    "Keeping the old addresses: the change of {} is incomplete, because node {} does not answer reliably on {}",
+                    pendingKeys(),
+                    link.peer.nodeId,
+                    configured.toString());
+        }
     }
 
     /** The instance id makes the nonce unpredictable, and ties it to this process. */
@@ -235,6 +255,8 @@ public final class PathMigration {
 
     private void forgetRounds() {
         rounds = 0;
+        trainRounds = 0;
+        isTrainShort = false;
         paths.forEach(path -> path.misses = 0);
     }
 
@@ -257,7 +279,7 @@ public final class PathMigration {
         paths.forEach(path -> path.misses = path.misses << 1 | (path.hasAnswered ? 0 : 1));
         final boolean isCandidate = current != configured && configured.hasAnswered && holdDownEndNs <= nowNs;
         final boolean isAsGood = rounds == WINDOW && configured.missed(WINDOW) <= current.missed(WINDOW);
-        final Path next = isCandidate && isAsGood ? configured : betterPath(THRESHOLD);
+        final Path next = runTrain(control, isCandidate && isAsGood, nowNs) ? configured : betterPath(THRESHOLD);
         if (next != null) {
             use(next, nowNs);
             table.selectLinks();
@@ -281,6 +303,48 @@ public final class PathMigration {
         startRound(isUrgent ? nowNs : nowNs + link.health.intervalNs() / 2);
     }
 
+    /** Starts, continues or ends TRAIN after a round, and returns true if the configured path has passed. */
+    private boolean runTrain(final ControlFrameSender control, final boolean isAsGood, final long nowNs) {
+        if (trainRounds == 0) {
+            if (isAsGood && configured.socket.budget.tryTrain(nowNs)) {
+                trainRounds = THRESHOLD;
+                // The complement keeps these nonces apart from those of the rounds.
+                trainNonce = ~nonce(control);
+                sendTrain(control, configured);
+                sendTrain(control, current);
+            }
+            return false;
+        }
+        if (--trainRounds > 0) {
+            return false;
+        }
+        final int answers = Long.bitCount(configured.trainAnswers);
+        if (isAsGood && answers + THRESHOLD > Long.bitCount(current.trainAnswers)) {
+            return true;
+        }
+        isTrainShort = answers == 0 && !isTrainShort;
+        if (!isTrainShort) {
+            holdDown(nowNs);
+            warnOnce();
+        }
+        return false;
+    }
+
+    private void sendTrain(final ControlFrameSender control, final Path path) {
+        final int bytes = isTrainShort
+                ? PathMtuDiscovery.DATAGRAM_MIN
+                : Math.min(link.mtu.length(), PeerLink.ETHERNET_MTU - link.headerBytes());
+        path.trainAnswers = 0;
+        for (int i = 0; i < ControlBudget.BURST; i++) {
+            control.sendOnPath(link, path, KnetFrame.PATH_CHALLENGE, trainNonce + i, bytes);
+        }
+    }
+
+    private void holdDown(final long nowNs) {
+        holdDownEndNs = nowNs + holdDownIntervals * link.health.intervalNs();
+        holdDownIntervals = Math.min(2 * holdDownIntervals, HOLD_DOWN_MAX);
+    }
+
     /** Returns the newest path that is better than the current one by the given number of rounds, or {@code null}. */
     private Path betterPath(final int margin) {
         for (int i = 0; i < paths.size(); i++) {
@@ -296,8 +360,7 @@ public final class PathMigration {
 
     private void use(final Path path, final long nowNs) {
         if (current == configured && holdDownEndNs <= nowNs) {
-            holdDownEndNs = nowNs + holdDownIntervals * link.health.intervalNs();
-            holdDownIntervals = Math.min(2 * holdDownIntervals, HOLD_DOWN_MAX);
+            holdDown(nowNs);
             isCompletionLogged = false;
             warningNs = NEVER;
             LOG.warn(
@@ -337,6 +400,8 @@ public final class PathMigration {
             if (path == configured) {
                 hasPeerMoved = frame[KnetFrame.TIMED] != KnetFrame.PATH_OPEN;
             }
+        } else if (Long.compareUnsigned(nonce - trainNonce, ControlBudget.BURST) < 0) {
+            path.trainAnswers |= 1L << (nonce - trainNonce);
         }
     }
 

@@ -10,7 +10,7 @@ import org.gatun.engine.transport.UdpEndpoint;
 public final class PeerLink {
     private static final int HEADERS_IPV4 = 28;
     private static final int HEADERS_IPV6 = 48;
-    private static final int ETHERNET_MTU = 1500;
+    static final int ETHERNET_MTU = 1500;
     private static final long MIN_BACKOFF_NS = 1_000_000L;
 
     public final KnetPeer peer;
