@@ -286,6 +286,24 @@ final class FencingDeadlineTest {
         }
     }
 
+    /** The second consensus timeout would expire at the deadline. */
+    @Test
+    void shouldKeepAMixedMinorityTogetherThatLosesAnotherMember() {
+        try (ScriptedRing cluster = busyRing(5, 0, true)) {
+            cluster.loss = hop -> hop.from() > 3 || hop.to().id > 3;
+            cluster.run(cluster.node(1).parameters.token() + 200);
+            cluster.loss = hop -> hop.from() > 2 || hop.to().id > 2;
+            cluster.run(2 * cluster.node(1).parameters.consensus());
+            for (int id = 1; id <= 2; id++) {
+                assertEquals(
+                        List.of(List.of(1, 2)),
+                        cluster.node(id).views.stream()
+                                .map(ScriptedRing.View::members)
+                                .toList());
+            }
+        }
+    }
+
     /** Early retransmissions would end the burst towards the C node first, which then sends only its slow commit token. */
     @Test
     void shouldNotSplitAMixedPairThatLosesTheSameBurstInEachDirection() {

@@ -227,6 +227,11 @@ public final class FencingDeadline {
         return true;
     }
 
+    /** Returns whether the deadline will expire by the given time because too few nodes are present, unless more return. */
+    boolean expiresInMinorityBy(final long timeNs) {
+        return !isEvicted && timeNs - deadlineNs >= 0 && !mayWait(timeNs);
+    }
+
     private boolean mayWait(final long nowNs) {
         if (isEvicted) {
             return false;

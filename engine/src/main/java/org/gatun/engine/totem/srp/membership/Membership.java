@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp.membership;
 
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
+import java.util.Arrays;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
@@ -314,7 +315,23 @@ public final class Membership {
     public void onFencingTimer(final long nowNs) {
         if (deadline.onTimer(nowNs)) {
             withdraw(GatherReason.FENCING_DEADLINE, nowNs);
+        } else if (wouldAgreeTooLate(nowNs)) {
+            consensusExpired(nowNs);
         }
+    }
+
+    /**
+     * Returns whether the consensus timeout of a minority is about to coincide with the fencing deadline, as a second one
+     * does. It then expires one retransmission period early, so that the nodes give up their quorum together, not each alone.
+     */
+    private boolean wouldAgreeTooLate(final long nowNs) {
+        final long soonNs = nowNs + ring.parameters().tokenRetransmit() * 1_000_000L;
+        return ring.state() == RingState.GATHER
+                && ring.timers.isDue(RingTimers.CONSENSUS, soonNs)
+                && deadline.expiresInMinorityBy(soonNs)
+                && !proposal.isAgreed(failedToReceive)
+                && Arrays.stream(proposal.candidates().toArray())
+                        .anyMatch(id -> id != ring.myId && proposal.hasAgreed(id));
     }
 
     /**
