@@ -30,6 +30,12 @@ enum PacemakerScenario {
             .healthy(1, 2)
             .add(HostFault.CRASH, 3, 0, 5)
             .add(HostFault.CRASH, 4, 0, 0.3)),
+    /** A node is cut off, paused and evicted. Its clients resume more than token + consensus after its engine. */
+    VERY_LATE_CLIENTS(new Script("GGG", KNET_IPV4)
+            .healthy(1, 2)
+            .add(HostFault.CUT, 3, 0, 3)
+            .add(HostFault.PAUSE, 3, 0.2, 3)
+            .add(HostFault.CLIENT_PAUSE, 3, 0.2, 6)),
     /** A member of a bare quorum gets the token, but no messages. */
     LOSS_IN_BARE_QUORUM(
             new Script("GGGG", UDPU_IPV4).down(4).healthy(1, 2).add(HostFault.MTU_BLACK_HOLE, 3, 0, 3, IN, 600)),
