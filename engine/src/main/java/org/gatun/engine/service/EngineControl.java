@@ -41,7 +41,7 @@ public interface EngineControl {
     /** Returns the effective token timeout in milliseconds. */
     int tokenTimeoutMs();
 
-    /** Returns true while this node synchronises a ring of its own because a quorum has evicted it. */
+    /** Returns true while this node synchronises a ring without quorum because a quorum has evicted it. */
     boolean isEvicted();
 
     /** Reports that all services are synchronised and clients can be served. Called after each synchronisation. */

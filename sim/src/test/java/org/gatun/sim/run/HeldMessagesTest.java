@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what follows a ring that ends with unconfirmed writes: after host resets, and on an evicted node. */
 @ExtendWith(DisableLoggingExtension.class)
@@ -102,6 +103,23 @@ final class HeldMessagesTest {
                         .allMatch(view -> view.node() == 3 || view.members().size() == 3),
                 history::toString);
         assertEquals(Set.of(1, 2), history.applicationLosses.keySet());
+    }
+
+    /** Node 3 returns with a quorum of its own when the others have begun to probe, so they learn of their eviction. */
+    @ParameterizedTest
+    @ValueSource(ints = {4000, 5000, 6000, 7000})
+    void shouldKeepEvictedNodesTogether(final int cutMs) {
+        final ClusterPlan plan = new ClusterPlan(1, 3);
+        plan.votes = List.of(1, 1, 3);
+        final SafetyHistory history = checkedHistory(play(
+                plan,
+                List.of(
+                        fault(plan, FaultKind.CRASH, 3, FAULT_MS, FAULT_MS + 3000),
+                        fault(plan, FaultKind.CUT, 3, FAULT_MS, FAULT_MS + cutMs))));
+        assertTrue(
+                history.views.stream()
+                        .allMatch(view -> view.node() == 3 || view.members().containsAll(List.of(1, 2))),
+                history::toString);
     }
 
     /** Returns the faults of a node that is cut off, paused and evicted, and whose clients resume after its engine. */

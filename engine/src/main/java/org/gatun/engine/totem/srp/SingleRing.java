@@ -377,9 +377,9 @@ public final class SingleRing implements TransportListener {
         tokenHandler.requestSend();
     }
 
-    /** Returns whether this node continues alone because a quorum has evicted it, and has not reported that yet. */
+    /** Returns whether this node gives up its quorum because a quorum has evicted it, and has not reported that yet. */
     public boolean isEvicted() {
-        return membership.deadline.hasExpiredAfterEviction();
+        return membership.deadline.isReportingEviction();
     }
 
     /** Returns whether this node keeps the token until the next burst of its visit is due. */

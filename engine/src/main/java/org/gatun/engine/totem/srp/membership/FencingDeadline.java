@@ -1,5 +1,6 @@
 package org.gatun.engine.totem.srp.membership;
 
+import java.util.Arrays;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.state.RingContext;
@@ -22,7 +23,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *  RUNNING  this node learns that a quorum evicted it    RUNNING  at most one consensus timeout remains
  *  RUNNING  the deadline has passed, and the node waits  RUNNING  checked again after one join interval
  *  RUNNING  the deadline has passed, otherwise           EXPIRED  the node forms a ring of its own
- *  RUNNING  evicted, it proposes a ring without quorum   EXPIRED  the same
+ *  RUNNING  evicted alone, it proposes no quorate ring   EXPIRED  the same
  *  any      it fails to receive                          EXPIRED  the same, through {@link #expire}
  *  any      a ring starts working                        STOPPED
  * </pre>
@@ -72,6 +73,9 @@ public final class FencingDeadline {
     private long checkNs;
     /** When the last ring was installed. */
     private long installedNs;
+
+    /** Whether the last installed ring cannot be quorate. */
+    private boolean isMinority;
 
     private boolean wasPaused;
     /** Whether a quorum has continued without this node, and so may be fencing it. */
@@ -146,11 +150,13 @@ public final class FencingDeadline {
 
     /**
      * Called when link state has changed the proposed ring. An evicted node need not form a ring without quorum to report
-     * that it has none, and a merge could interrupt that ring.
+     * that it has none, and a merge could interrupt that ring. But it does not leave members that were evicted with it.
      */
     void onProposal(final NodeSet candidates, final long nowNs) {
         if (state == State.RUNNING
                 && isEvicted
+                && Arrays.stream(candidates.toArray())
+                        .allMatch(id -> id == ring.myId || !members.contains(id) || movedOn.contains(id))
                 && ring.quorumRule().apply(candidates.toArray()) == QuorumRule.Outcome.LOST) {
             expire(nowNs);
         }
@@ -158,6 +164,7 @@ public final class FencingDeadline {
 
     void onInstall(final long nowNs) {
         installedNs = nowNs;
+        isMinority = ring.quorumRule().apply(ring.members().toArray()) == QuorumRule.Outcome.LOST;
     }
 
     void onSynchronised() {
@@ -198,9 +205,9 @@ public final class FencingDeadline {
         return state == State.EXPIRED;
     }
 
-    /** Returns true if the deadline {@linkplain #hasExpired has expired} on a node that a quorum has evicted. */
-    public boolean hasExpiredAfterEviction() {
-        return hasExpired() && isEvicted;
+    /** Returns true if a quorum has evicted this node, which is about to report that it has none. */
+    public boolean isReportingEviction() {
+        return isEvicted && (hasExpired() || isMinority);
     }
 
     /** Handles the {@link RingTimers#FENCING} timer, and returns true if the node must form a ring of its own now. */
