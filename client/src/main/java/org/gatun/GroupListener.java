@@ -38,7 +38,7 @@ public interface GroupListener {
      * Members may receive this at different points in the message order.
      *
      * <p>After a node failure, quorum is usually lost together with members, and only {@link #onView} reports it.
-     * Handle both.
+     * Handle both. If messages of the old view remain, which other nodes may lack, this method is called before them.
      */
     default void onQuorum(final View view) {}
 

@@ -75,6 +75,7 @@ final class CpgEvents {
                 listener.datagram(nodeId, pid, event.segment(), offset, length);
             }
             case CpgMessages.RING_END_EVENT -> listener.ringEnd();
+            case CpgMessages.QUORUM_LOST_EVENT -> listener.quorumLost();
             default -> throw event.malformed();
         }
     }

@@ -49,4 +49,11 @@ public interface CpgListener {
      * {@link #totemConfigurationChange}, members may receive different messages, and this method may be called again.
      */
     default void ringEnd() {}
+
+    /**
+     * Called before the last messages of a ring if the other nodes may have continued without them. Treat the ring as not
+     * quorate until the next {@link #totemConfigurationChange}. Called only after a join with an incarnation, and never with C
+     * corosync.
+     */
+    default void quorumLost() {}
 }

@@ -62,6 +62,8 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
     private long sent;
     /** Number of sent messages that have come back, even between rings. Confined to the loop thread. */
     private long confirmed;
+    /** Whether the engine has marked the rest of this ring's messages as without quorum. Confined to the loop thread. */
+    private boolean hasLostQuorum;
 
     private long lostNs;
     /** The last ring that the engine reported to this group membership. Confined to the loop thread. */
@@ -170,6 +172,14 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
             return ByteBuffer.wrap(bytes);
         }
 
+        @Override
+        public void quorumLost() {
+            hasLostQuorum = true;
+            if (isReady() && change == null) {
+                notifyQuorum();
+            }
+        }
+
         /** Starts a pending change, so that the next ring yields a view even if the members stay the same. */
         @Override
         public void ringEnd() {
@@ -220,6 +230,7 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
         @Override
         public void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {
             ring = new RingId(ringNodeId, ringSequence);
+            hasLostQuorum = false;
             isBetweenRings = false;
             if (change != null) {
                 notifyView();
@@ -271,6 +282,10 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
         }
     }
 
+    private boolean isRingQuorate() {
+        return !hasLostQuorum && quorum.isQuorate(ring);
+    }
+
     private void notifyView() {
         final PendingChange reported = change;
         change = null;
@@ -278,7 +293,7 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
         if (isEnded()) {
             return;
         }
-        final boolean isQuorate = quorum.isQuorate(ring);
+        final boolean isQuorate = isRingQuorate();
         final boolean isFirst = view == null;
         view = isFirst || isReady() ? reported.view(isQuorate) : afterGap(view, reported.members, isQuorate);
         viewRing = ring;
@@ -298,7 +313,7 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
      * @return true if the listener was notified
      */
     private boolean notifyQuorum() {
-        if (isEnded() || quorum.isQuorate(ring) == view.isQuorate()) {
+        if (isEnded() || isRingQuorate() == view.isQuorate()) {
             return false;
         }
         view = withQuorum(view, !view.isQuorate());

@@ -3,6 +3,8 @@ package org.gatun.engine.service;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -58,7 +60,9 @@ public final class EventSequencer {
 
         private boolean mayHaveUnreadQuorum = true;
         private boolean mayHaveUnreadMinority;
+        private boolean isTracking;
         private long waitingSinceNs;
+        private long waitingBytes;
     }
 
     private final ServiceManager manager;
@@ -81,6 +85,11 @@ public final class EventSequencer {
         manager.dispatcher().sessionsOf(Service::reportsQuorum).forEach(session -> {
             clients.computeIfAbsent(session.pid(), _ -> new Client()).isInformed |= !isQuorate;
         });
+    }
+
+    /** Returns whether the messages that are sent now are minority messages. */
+    public boolean isInMinority() {
+        return isInMinority;
     }
 
     boolean isQuorate() {
@@ -143,10 +152,13 @@ public final class EventSequencer {
         MemorySegment.copy(head, 0, bytes, 0, headLength);
         MemorySegment.copy(body, offset, bytes, headLength, length);
         client.waiting.add(new Event(session, kind, isMinority, bytes, headLength));
+        client.waitingBytes += bytes.byteSize() + EVENT_OVERHEAD;
         waitingBytes += bytes.byteSize() + EVENT_OVERHEAD;
-        if (waitingBytes > CAPACITY) {
+        while (waitingBytes > CAPACITY) {
             // The connections have larger queues, and disconnect a client that exceeds them.
-            poll();
+            final int pid =
+                    Collections.max(clients.keySet(), Comparator.comparingLong(id -> clients.get(id).waitingBytes));
+            sendWaiting(pid, clients.get(pid), true);
         }
     }
 
@@ -168,7 +180,11 @@ public final class EventSequencer {
                     pid);
         }
         client.mayHaveUnreadQuorum = kind == Kind.QUORUM || kind == Kind.VIEW && client.mayHaveUnreadQuorum;
-        client.mayHaveUnreadMinority = isMinority;
+        client.isTracking |= kind == Kind.QUORUM;
+        // A process that only queries may still be in the callback of its last message, until it has read the next
+        // event.
+        client.mayHaveUnreadMinority &= kind == Kind.VIEW && !client.isTracking && !isOverdue;
+        client.mayHaveUnreadMinority |= isMinority;
         return true;
     }
 
@@ -179,30 +195,37 @@ public final class EventSequencer {
     }
 
     private void poll() {
-        final boolean isFull = waitingBytes > CAPACITY;
-        clients.forEach((pid, client) -> sendWaiting(pid, client, isFull));
-        clients.values().removeIf(client -> !isInMinority && client.waiting.isEmpty());
-        if (waitingBytes > 0) {
+        clients.forEach((pid, client) -> {
+            sendWaiting(pid, client, false);
+            if (!isInMinority && client.waiting.isEmpty()) {
+                client.mayHaveUnreadMinority &= hasUnread(pid, Service::deliversMessages) && !isOverdue(client);
+            }
+        });
+        clients.values().removeIf(client -> !isInMinority && client.waiting.isEmpty() && !client.mayHaveUnreadMinority);
+        if (waitingBytes > 0 || !isInMinority && !clients.isEmpty()) {
             timer.start(POLL_NS);
         }
     }
 
     private void sendWaiting(final int pid, final Client client, final boolean isFull) {
         final long nowNs = manager.timers.nowNs();
-        final long timeoutNs = effectiveNs("token") + effectiveNs("consensus");
         for (Event event = client.waiting.peek(); event != null; event = client.waiting.peek()) {
-            if (!admit(
-                    pid, client, event.kind, event.isMinority, isFull || nowNs - client.waitingSinceNs >= timeoutNs)) {
+            if (!admit(pid, client, event.kind, event.isMinority, isFull || isOverdue(client))) {
                 return;
             }
             client.waiting.remove();
             client.waitingSinceNs = nowNs;
             waitingBytes -= event.bytes.byteSize() + EVENT_OVERHEAD;
+            client.waitingBytes -= event.bytes.byteSize() + EVENT_OVERHEAD;
             if (manager.dispatcher().isConnected(event.session)) {
                 final int length = (int) event.bytes.byteSize() - event.headLength;
                 event.session.event(event.bytes, 0, event.headLength, event.bytes, event.headLength, length);
             }
         }
+    }
+
+    private boolean isOverdue(final Client client) {
+        return manager.timers.nowNs() - client.waitingSinceNs >= effectiveNs("token") + effectiveNs("consensus");
     }
 
     private long effectiveNs(final String timeout) {

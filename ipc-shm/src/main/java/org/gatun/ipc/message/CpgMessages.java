@@ -130,6 +130,8 @@ public final class CpgMessages {
     public static final int PARTIAL_MULTICAST_RESPONSE = 18;
     public static final int DATAGRAM_EVENT = 64;
     public static final int RING_END_EVENT = 65;
+    /** An event without a body, for clients that have an incarnation. The rest of the ring's messages have no quorum. */
+    public static final int QUORUM_LOST_EVENT = 66;
 
     /** The value in a LOCAL_GET request that enables datagrams and RING_END: "GatnDgrm" in little-endian order. */
     public static final long DATAGRAMS_MAGIC = 0x6d7267446e746147L;

@@ -5,6 +5,9 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import org.gatun.engine.service.EventSequencer;
 import org.gatun.engine.service.MessageWriter;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.ResponseHeader;
 
 /**
  * Sends events to cpg clients. It is closed from the end of a ring with messages that no quorum may hold until the next
@@ -32,6 +35,9 @@ final class CpgEventGate {
     void open() {
         isClosed = false;
         for (Event event = queued.poll(); event != null; event = queued.poll()) {
+            if (event.connection.isHeld && event.connection.incarnation != 0 && sequencer.isInMinority()) {
+                sendQuorumLost(event.connection);
+            }
             event.connection.isHeld = false;
             final int bodyLength = (int) event.bytes.byteSize() - event.headLength;
             sequencer.send(
@@ -43,6 +49,20 @@ final class CpgEventGate {
                     event.headLength,
                     bodyLength);
         }
+    }
+
+    /** The Java library reports each message with the quorum of its own ring, so it needs the loss in the same stream. */
+    private void sendQuorumLost(final CpgConnection connection) {
+        final MessageWriter marker = new MessageWriter().begin(ResponseHeader.LENGTH);
+        marker.putHeader(CpgMessages.QUORUM_LOST_EVENT, marker.length(), CsError.OK);
+        sequencer.send(
+                connection.session,
+                EventSequencer.Kind.VIEW,
+                marker.segment(),
+                marker.length(),
+                marker.segment(),
+                0,
+                0);
     }
 
     /** Drops the events of a client that has disconnected. */

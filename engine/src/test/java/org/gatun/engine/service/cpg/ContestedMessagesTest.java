@@ -27,6 +27,9 @@ final class ContestedMessagesTest {
     private final CpgClient withoutQuorum;
     private final TestSession quorum;
     private final TestSession bystander;
+    private final CpgClient poller;
+    private final TestSession polled;
+    private final CpgClient bulk;
     private long nowMs;
 
     ContestedMessagesTest() {
@@ -38,11 +41,16 @@ final class ContestedMessagesTest {
         withoutQuorum = new CpgClient(node, 101);
         quorum = track(100);
         bystander = track(102);
+        poller = new CpgClient(node, 103);
+        polled = node.connect(QuorumService.ID, 103);
+        bulk = new CpgClient(node, 104);
+        track(104);
+        bulk.join("bulk");
+        poller.join("g");
         writer.join("g");
         withoutQuorum.join("g");
         ring.run();
-        writer.events();
-        withoutQuorum.events();
+        List.of(writer, withoutQuorum, poller, bulk).forEach(CpgClient::events);
 
         node.manager().onUnacknowledgedMessages();
         writer.multicast("contested");
@@ -122,12 +130,26 @@ final class ContestedMessagesTest {
     }
 
     @Test
-    void shouldStopWaitingWhenSixteenMebibytesWait() {
+    void shouldHideTheQuorumFromAQueryInTheCallbackOfTheLastMessage() {
+        withoutQuorum.leave("g");
+        ring.run();
+        assertEquals(1, poller.events().size());
+        run(100);
+        run(100);
+        assertEquals(0, query(polled));
+        assertEquals(1, poller.events().size());
+        run(10);
+        assertEquals(1, query(polled));
+    }
+
+    @Test
+    void shouldStopWaitingOnlyForTheLargestBacklogWhenSixteenMebibytesWait() {
         for (int i = 0; i < 32; i++) {
-            assertFalse(writer.session().hasUnreadEvents());
-            withoutQuorum.multicast("x".repeat(1 << 19));
+            assertFalse(bulk.session().hasUnreadEvents());
+            bulk.multicast("x".repeat(1 << 19));
             ring.run();
         }
-        assertEquals(33, writer.session().takeEvents().size());
+        assertEquals(32, bulk.session().takeEvents().size());
+        assertFalse(writer.session().hasUnreadEvents());
     }
 }

@@ -203,17 +203,17 @@ public final class Recovery {
         left.setDifference(ring.members(), transMembers);
         joined.setDifference(ring.newMembers(), transMembers);
         failed.setDifference(left, leaving);
-        if (held.areContested(committed, joined)) {
-            held.release();
-            ring.trace.messagesContested();
-            ring.listener.onContestedMessages();
-        }
         ring.install(committed.capabilities);
         final RingId id = ring.id();
         ring.listener.onConfigurationChange(true, id, transMembers.toArray(), left.toArray(), new int[0]);
         sender.synchronising();
         // All transitional members have the remaining messages, but the departed members may not.
         receiveWindow.deliver(oldRing.highSeq(), oldRing.highSeq(), transMembers);
+        if (held.areContested(committed, joined)) {
+            held.release();
+            ring.trace.messagesContested();
+            ring.listener.onContestedMessages();
+        }
         ring.listener.onSynchronisation();
         ring.listener.onConfigurationChange(false, id, ring.newMembers().toArray(), new int[0], joined.toArray());
         receiveWindow.adoptRecoveryQueue();
