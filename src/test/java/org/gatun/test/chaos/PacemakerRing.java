@@ -274,14 +274,19 @@ final class PacemakerRing implements FaultRunner.Ring {
         }
         final int before = readTransitions();
         return await(() -> hasFencedHealthyNode()
-                || readTransitions() > before && nodes.stream().map(logs::get).allMatch(PacemakerLog::isSettled));
+                || readTransitions() > before
+                        && nodes.stream()
+                                .filter(this::isExpected)
+                                .map(logs::get)
+                                .allMatch(PacemakerLog::isSettled));
+    }
+
+    private boolean isExpected(final int node) {
+        return cluster.engine(node).isRunning() || !isFenced(node);
     }
 
     private List<RingProbe> expectedMembers() {
-        return running.stream()
-                .filter(node -> cluster.engine(node).isRunning() || !isFenced(node))
-                .map(probes::get)
-                .toList();
+        return running.stream().filter(this::isExpected).map(probes::get).toList();
     }
 
     private int readTransitions() {
@@ -337,6 +342,10 @@ final class PacemakerRing implements FaultRunner.Ring {
         }
         return () -> {
             engine.host().killProcesses();
+            if (engine.isRunning()) {
+                // Waits for the exit.
+                engine.kill();
+            }
             reconnect.run();
             startEngine(node);
             RealtimePriority.lowerCurrentThread();
