@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.test.chaos.PacemakerComparison.Harm;
@@ -234,7 +235,14 @@ final class PacemakerRing implements FaultRunner.Ring {
                                         .skip(latenciesUs.size() / 2)
                                         .findFirst()
                                         .orElse(0L)),
-                "    logs in " + origin + "\n" + history.describe(List.copyOf(running)));
+                "    logs in " + origin + "\n" + fencingPlans() + history.describe(List.copyOf(running)));
+    }
+
+    private String fencingPlans() {
+        return running.stream()
+                .filter(node -> !logs.get(node).scheduled.isEmpty())
+                .map(node -> "    node " + node + " planned to fence " + logs.get(node).scheduled + "\n")
+                .collect(Collectors.joining());
     }
 
     private List<Integer> healthy(final Predicate<Integer> condition) {
