@@ -12,7 +12,7 @@ import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.TestPrerequisite;
 
 /**
- * A bridge that connects two guests (10.77.0.11 and 10.77.0.12) and one test host (10.77.0.1). Closing it stops the
+ * A bridge that connects three guests (10.77.0.11 to 10.77.0.13) and one test host (10.77.0.1). Closing it stops the
  * guests. Not thread-safe.
  */
 final class GuestNetwork implements AutoCloseable {
@@ -50,7 +50,7 @@ final class GuestNetwork implements AutoCloseable {
         buildDisks();
         logs = CheckoutPaths.work("guests/" + name);
         network = new BridgedNetwork(1);
-        for (final String tap : List.of("tap1", "tap2")) {
+        for (final String tap : List.of("tap1", "tap2", "tap3")) {
             CommandRunner.run(
                             network.onBridge(List.of("ip", "-batch", "-")),
                             "tuntap add %s mode tap\nlink set %<s master br0 up\n".formatted(tap))
@@ -77,7 +77,7 @@ final class GuestNetwork implements AutoCloseable {
     }
 
     /**
-     * Starts node 1 or 2, and does not wait for it to boot.
+     * Starts node 1, 2 or 3, and does not wait for it to boot.
      *
      * @param name       the name of the console log
      * @param parameters the variables for {@code files/init.sh}

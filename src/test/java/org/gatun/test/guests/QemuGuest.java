@@ -1,5 +1,8 @@
 package org.gatun.test.guests;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,8 +19,8 @@ import org.gatun.test.engines.Await;
 import org.gatun.test.hosts.CommandRunner;
 
 /**
- * One boot of node 1 or 2 in QEMU, with software emulation. The guest runs {@code files/init.sh}. Its console lines are
- * timestamped on this machine, so the lines of both guests share one clock. QEMU exits when the guest resets.
+ * One boot of a node in QEMU, with software emulation. The guest runs {@code files/init.sh}. Its console lines are
+ * timestamped on this machine, so the lines of all guests share one clock. QEMU exits when the guest resets.
  *
  * <p>Not thread-safe.
  */
@@ -116,6 +119,13 @@ final class QemuGuest implements AutoCloseable {
     /** Runs a one-line bash command in the guest, and waits for its result. All commands share one shell. */
     CommandRunner.Result attempt(final String command) {
         return submit(command).get();
+    }
+
+    /** Runs a command that must fail, and print {@code reason}. */
+    void assertFails(final String command, final String reason) {
+        final CommandRunner.Result result = attempt(command);
+        assertFalse(result.isSuccess(), result::toString);
+        assertTrue(result.output().contains(reason), result::toString);
     }
 
     /** Runs a command in several guests concurrently. Fails unless it succeeds in all of them. */

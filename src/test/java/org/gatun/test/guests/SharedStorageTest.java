@@ -3,7 +3,6 @@ package org.gatun.test.guests;
 import static org.gatun.test.guests.DisklessSbdCluster.HEARTBEAT;
 import static org.gatun.test.guests.QemuGuest.runOnAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -202,7 +201,7 @@ class SharedStorageTest {
     private static void assertSwitchIsRefused(final QemuGuest guest, final String command, final String reason) {
         final String state = "systemctl show -p MainPID corosync sbd pacemaker dlm && systemctl cat corosync | cksum";
         final String before = guest.run(state);
-        assertFails(guest, command, reason);
+        guest.assertFails(command, reason);
         assertEquals(before, guest.run(state));
     }
 
@@ -265,15 +264,9 @@ class SharedStorageTest {
 
     /** POSIX locks travel through the engine's process groups. The other two are locks of the kernel's DLM. */
     private static void assertLocksAreBusy(final QemuGuest guest) {
-        assertFails(guest, "python3 /files/lock.py", "BlockingIOError");
-        assertFails(guest, "flock --verbose -n /mnt/lock true", "failed to get lock");
-        assertFails(guest, ACTIVATE_VOLUME, "locked by other host");
-    }
-
-    private static void assertFails(final QemuGuest guest, final String command, final String reason) {
-        final CommandRunner.Result result = guest.attempt(command);
-        assertFalse(result.isSuccess(), result::toString);
-        assertTrue(result.output().contains(reason), result::toString);
+        guest.assertFails("python3 /files/lock.py", "BlockingIOError");
+        guest.assertFails("flock --verbose -n /mnt/lock true", "failed to get lock");
+        guest.assertFails(ACTIVATE_VOLUME, "locked by other host");
     }
 
     private static void assertOrder(final Line first, final Line second) {

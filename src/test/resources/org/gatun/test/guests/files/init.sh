@@ -1,4 +1,4 @@
-# Process 1 of a guest. The kernel command line sets $node (1 or 2), $quorum (the name of a .conf file) and $stack (the
+# Process 1 of a guest. The kernel command line sets $node (1 to 3), $quorum (the name of a .conf file) and $stack (the
 # name of a script and of its CIB). If a step fails, process 1 exits and the guest resets.
 set -e
 export PATH=/usr/sbin:/usr/bin
