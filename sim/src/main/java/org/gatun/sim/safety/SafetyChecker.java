@@ -448,12 +448,12 @@ public final class SafetyChecker {
 
     /**
      * Returns true if no fault separates two nodes. If the other node is stopped, only faults that outlast its restart
-     * count, and cuts that have lasted for token + consensus before it stops: no node can foresee that stop.
+     * count, and cuts that have lasted for token + consensus before that is noticed: no node can foresee a stop.
      */
     private boolean reachesWhileUp(final int node, final int other) {
         final List<Fault> stops =
                 faults.stream().filter(fault -> fault.stops(other)).toList();
-        final long stopMs = stops.stream().mapToLong(Fault::startMs).min().orElse(Long.MAX_VALUE);
+        final long stopMs = stops.stream().mapToLong(this::noticedMs).min().orElse(Long.MAX_VALUE);
         final long restartMs = stops.stream().mapToLong(Fault::endMs).max().orElse(Long.MIN_VALUE);
         // The timeouts count from the last token, which precedes the fault by up to one hold.
         final int excludedAfterMs = cluster.exclusionMs() - cluster.holdMs();
@@ -463,6 +463,12 @@ public final class SafetyChecker {
                         || fault.isTotal()
                                 && fault.kind().isNetworkFault()
                                 && Math.min(stopMs, fault.endMs()) - fault.startMs() >= excludedAfterMs);
+    }
+
+    /** Returns when the others can know of a stop. Without a notice, that takes a silence of a quarter of consensus. */
+    private long noticedMs(final Fault stop) {
+        final boolean isAnnounced = stop.kind().leavesRing() || stop.kind() == FaultKind.KILL && cluster.fastFailover();
+        return stop.startMs() + (isAnnounced ? 0 : cluster.consensusMs() / 4);
     }
 
     /** By the end of a long total fault, the best possible ring has formed and is quorate, if it has the votes. */
