@@ -266,6 +266,13 @@ public final class MemoryCluster {
             }
         }
 
+        /** Marks the further messages of this ring as without quorum. */
+        void loseQuorumInStream() {
+            synchronized (MemoryCluster.this) {
+                opened.forEach(FakeConnection::quorumLost);
+            }
+        }
+
         int connections() {
             synchronized (MemoryCluster.this) {
                 return opened.size();
@@ -332,6 +339,8 @@ public final class MemoryCluster {
         abstract void handle(int id, MemorySegment request);
 
         void ringEnded() {}
+
+        void quorumLost() {}
 
         void ringChanged() {}
 
@@ -584,6 +593,11 @@ public final class MemoryCluster {
                 Marshal.putInt(event, CpgMessages.TOTEM_NODE_IDS, engine.nodeId);
                 add(event);
             }
+        }
+
+        @Override
+        void quorumLost() {
+            add(message(CpgMessages.QUORUM_LOST_EVENT, ResponseHeader.LENGTH));
         }
 
         @Override

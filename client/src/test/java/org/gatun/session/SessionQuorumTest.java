@@ -307,6 +307,26 @@ class SessionQuorumTest extends SessionTestBase {
         }
     }
 
+    /** The listener is so late that the next quorate ring has been reported already. */
+    @Test
+    void shouldReportALossOfQuorumBeforeTheUnconfirmedMessagesOfARing() {
+        final RecordingListener recorded = new RecordingListener();
+        try (Gatun gatun1 = polled(engine1);
+                Gatun gatun2 = polled(engine2);
+                Group group = gatun1.join("g", recorded)) {
+            gatun2.join("g", new RecordingListener());
+            pollAll(gatun1);
+            recorded.take();
+            group.send("a");
+            engine1.loseQuorumInStream();
+            group.send("b");
+            engine2.stop();
+            pollAll(gatun1);
+            assertEquals(List.of("1: a", "[1, 2] not quorate", "1: b", "[1] +[] -[2]"), recorded.take());
+            assertTrue(recorded.views.getLast().isQuorate());
+        }
+    }
+
     /** A listener may lag behind the senders indefinitely. */
     @Test
     void shouldReportQuorumDespitePermanentBacklog() {

@@ -11,9 +11,11 @@ import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.gatun.engine.service.TestSession;
 import org.gatun.engine.service.quorum.QuorumService;
+import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.QuorumMessages;
 import org.gatun.ipc.message.RequestHeader;
+import org.gatun.ipc.message.ResponseHeader;
 import org.junit.jupiter.api.Test;
 
 /** Tests the order of a process's quorum and cpg events when its node merges with a contested message. */
@@ -30,6 +32,7 @@ final class ContestedMessagesTest {
     private final CpgClient poller;
     private final TestSession polled;
     private final CpgClient bulk;
+    private final CpgClient library;
     private long nowMs;
 
     ContestedMessagesTest() {
@@ -45,12 +48,14 @@ final class ContestedMessagesTest {
         polled = node.connect(QuorumService.ID, 103);
         bulk = new CpgClient(node, 104);
         track(104);
+        library = new CpgClient(node, 105);
+        library.joinAs("g", 7);
         bulk.join("bulk");
         poller.join("g");
         writer.join("g");
         withoutQuorum.join("g");
         ring.run();
-        List.of(writer, withoutQuorum, poller, bulk).forEach(CpgClient::events);
+        List.of(writer, withoutQuorum, poller, bulk, library).forEach(CpgClient::events);
 
         node.manager().onUnacknowledgedMessages();
         writer.multicast("contested");
@@ -105,6 +110,15 @@ final class ContestedMessagesTest {
         assertEquals(1, query(quorum));
         run(10);
         assertEquals(1, writer.events().size());
+    }
+
+    @Test
+    void shouldMarkTheLossInTheStreamOfAClientWithAnIncarnation() {
+        assertEquals(
+                List.of(CpgMessages.QUORUM_LOST_EVENT, CpgMessages.DELIVER_EVENT),
+                library.session().takeEvents().stream()
+                        .map(event -> ResponseHeader.id(event, 0))
+                        .toList());
     }
 
     @Test
