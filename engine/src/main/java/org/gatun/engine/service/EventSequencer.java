@@ -83,7 +83,9 @@ public final class EventSequencer {
     void beginMinority() {
         isInMinority = true;
         manager.dispatcher().sessionsOf(Service::reportsQuorum).forEach(session -> {
-            clients.computeIfAbsent(session.pid(), _ -> new Client()).isInformed |= !isQuorate;
+            final Client client = clients.computeIfAbsent(session.pid(), _ -> new Client());
+            client.isInformed |= !isQuorate;
+            client.isTracking |= manager.loaded().anyMatch(service -> service.isTrackingQuorum(session));
         });
     }
 

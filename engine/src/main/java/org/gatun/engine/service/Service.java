@@ -69,6 +69,11 @@ public abstract class Service {
         return false;
     }
 
+    /** Returns whether a client has subscribed to those events. */
+    public boolean isTrackingQuorum(final ClientSession session) {
+        return false;
+    }
+
     /** Notifies one process that the last reported ring has lost its quorum. See {@link EventSequencer}. */
     public void reportQuorumLoss(final int pid) {}
 

@@ -146,6 +146,11 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
     }
 
     @Override
+    public boolean isTrackingQuorum(final ClientSession session) {
+        return trackers.contains(session);
+    }
+
+    @Override
     public void reportQuorumLoss(final int pid) {
         trackers.stream().filter(session -> session.pid() == pid).forEach(session -> sendQuorum(session, false));
     }

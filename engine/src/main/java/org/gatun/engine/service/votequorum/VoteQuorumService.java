@@ -78,6 +78,11 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     }
 
     @Override
+    public boolean isTrackingQuorum(final ClientSession session) {
+        return trackers.contains(session);
+    }
+
+    @Override
     public void reportQuorumLoss(final int pid) {
         trackers.sendQuorumLoss(pid);
     }

@@ -32,7 +32,7 @@ final class VoteQuorumSubscribers {
             sendNodelist(tracker);
             sendQuorum(tracker, count.quorate);
         }
-        final boolean isTracking = trackers.stream().anyMatch(other -> other.session == session);
+        final boolean isTracking = contains(session);
         if (!isTracking && (flags & (VoteQuorumMessages.TRACK_CHANGES | VoteQuorumMessages.TRACK_CHANGES_ONLY)) != 0) {
             trackers.addFirst(tracker);
         }
@@ -42,6 +42,10 @@ final class VoteQuorumSubscribers {
     void trackStop(final ClientSession session) {
         final CsError error = remove(session) ? CsError.OK : CsError.NOT_EXIST;
         writer.replyStatus(session, VoteQuorumMessages.STATUS_RESPONSE, error);
+    }
+
+    boolean contains(final ClientSession session) {
+        return trackers.stream().anyMatch(tracker -> tracker.session == session);
     }
 
     boolean remove(final ClientSession session) {

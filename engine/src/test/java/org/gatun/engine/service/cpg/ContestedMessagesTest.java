@@ -121,6 +121,24 @@ final class ContestedMessagesTest {
                         .toList());
     }
 
+    /** The Java library waits for the quorum of a ring before it reads the next view. */
+    @Test
+    void shouldNotMakeAQuorumEventWaitForAView() {
+        final CpgClient member = new CpgClient(node, 106);
+        final TestSession tracker = track(106);
+        member.join("g");
+        service.onQuorumState(false, new int[] {1});
+        assertEquals(List.of(0), reports(tracker));
+        node.manager().onContestedMessages();
+        withoutQuorum.multicast("minority");
+        ring.run();
+        member.events();
+        withoutQuorum.leave("g");
+        ring.run();
+        service.onQuorumState(true, new int[] {1});
+        assertEquals(List.of(1), reports(tracker));
+    }
+
     @Test
     void shouldNotAffectOtherProcesses() {
         assertEquals(1, withoutQuorum.events().size());
