@@ -201,6 +201,8 @@ public final class SafetyChecker {
             final long lastTokenMs = faults.stream()
                     .mapToLong(fault -> switch (fault.kind()) {
                         case DELAY, JITTER, LONG_PACKET_DELAY, SHORT_PACKET_DELAY -> (long) side.size() * fault.level();
+                        // The attacker also resends what the partition has dropped, which is a delay to the receiver.
+                        case REPLAY -> Math.max(0, fault.endMs() - partition.startMs());
                         case PAUSE -> side.containsAll(fault.culprits()) ? fault.endMs() - history.startMs() : 0;
                         default -> 0;
                     })
