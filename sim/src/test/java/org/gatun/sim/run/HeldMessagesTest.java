@@ -61,6 +61,8 @@ final class HeldMessagesTest {
         "hrrm, false",
         "hhrmm, false",
         "hhrrr, false",
+        "hhrrrrd, false",
+        "hrrrd, false",
         "hds, false",
         "hhdsm, false"
     })

@@ -1,8 +1,11 @@
 package org.gatun.engine.totem.srp.membership;
 
 import java.util.Arrays;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
+import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
@@ -40,7 +43,8 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *  together they are        effect
  *  not quorate              none: they cannot be fencing this node
  *  quorate with the device  they do not count as present
- *  quorate by themselves    this node is evicted, and does not wait beyond the deadline
+ *  quorate by themselves    the same, because each restarted node begins in a ring of its own
+ *  quorate in one ring      this node is evicted, and does not wait beyond the deadline
  * </pre>
  * Confined to the ring thread.
  */
@@ -107,10 +111,14 @@ public final class FencingDeadline {
     void onCommitted(final CommitToken token, final long nowNs) {
         partners.merge(token.members);
         onToken(nowNs);
+        IntStream.range(0, token.members.size())
+                .boxed()
+                .collect(Collectors.groupingBy(i -> new RingId(token.oldRep[i], token.oldSeq[i])))
+                .forEach((id, entries) ->
+                        onOtherRing(entries.stream().mapToInt(token.members::get), id.sequence(), nowNs));
         for (int i = 0; i < token.members.size(); i++) {
             final int index = members.indexOf(token.members.get(i));
             if (index >= 0) {
-                onOtherRing(token.members.get(i), token.oldSeq[i], nowNs);
                 if (token.quorateSeq[i] > sharedSeq[index]) {
                     onEvicted(nowNs);
                 }
@@ -122,20 +130,22 @@ public final class FencingDeadline {
     /** Called with the recent advertisement of any node, which names the members of the ring that it has installed. */
     void onAdvertisement(final LinkStateAdvertisement advertisement, final long nowNs) {
         if (advertisement.origin() != ring.myId && !advertisement.has(ring.myId, LinkStateAdvertisement.MEMBER)) {
-            onOtherRing(advertisement.origin(), advertisement.ringSeq(), nowNs);
-            advertisement
-                    .nodeIds()
-                    .filter(nodeId -> advertisement.has(nodeId, LinkStateAdvertisement.MEMBER))
-                    .forEach(nodeId -> onOtherRing(nodeId, advertisement.ringSeq(), nowNs));
+            final IntStream peers =
+                    advertisement.nodeIds().filter(nodeId -> advertisement.has(nodeId, LinkStateAdvertisement.MEMBER));
+            onOtherRing(
+                    IntStream.concat(IntStream.of(advertisement.origin()), peers)
+                            .distinct(),
+                    advertisement.ringSeq(),
+                    nowNs);
         }
     }
 
-    /** Records the ring that a node has installed. It has moved on if that is later than their last common ring. */
-    private void onOtherRing(final int nodeId, final long ringSeq, final long nowNs) {
-        if (members.contains(nodeId)
-                && ringSeq > sharedSeq[members.indexOf(nodeId)]
-                && movedOn.add(nodeId)
-                && ring.quorumRule().apply(movedOn.toArray()) == QuorumRule.Outcome.UNCHANGED) {
+    /** Records a ring that some nodes have installed. Each has moved on if that is later than its last common ring. */
+    private void onOtherRing(final IntStream nodeIds, final long ringSeq, final long nowNs) {
+        final int[] moved = nodeIds.filter(id -> members.contains(id) && ringSeq > sharedSeq[members.indexOf(id)])
+                .toArray();
+        Arrays.stream(moved).forEach(movedOn::add);
+        if (!isEvicted && moved.length > 0 && ring.quorumRule().apply(moved) == QuorumRule.Outcome.UNCHANGED) {
             onEvicted(nowNs);
         }
     }
