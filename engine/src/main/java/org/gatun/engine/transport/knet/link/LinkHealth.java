@@ -91,6 +91,8 @@ public final class LinkHealth {
     private long unanswered;
     /** The number of pings that {@link #unanswered} covers. */
     private int recentPings;
+    /** One bit for each of the last 16 pongs, set if it was later than the timeout. */
+    private int latePongs;
 
     private long nextPingNs;
     private long lastReceiveNs;
@@ -168,8 +170,12 @@ public final class LinkHealth {
         downs = 0;
     }
 
+    /**
+     * Sets the pacing. A member whose pongs are late gets no extra pings: some of those would return in time by chance, and
+     * keep a node in the ring that slows all others.
+     */
     void setPacing(final Pacing pacing) {
-        this.pacing = pacing;
+        this.pacing = pacing == Pacing.MEMBER && latePongs != 0 ? Pacing.IMMEDIATE : pacing;
     }
 
     /**
@@ -318,6 +324,7 @@ public final class LinkHealth {
         unanswered &= unanswered - 1;
         pongNs = nowNs;
         final long rttNs = nowNs - sentNs;
+        latePongs = (latePongs << 1 | (rttNs > timeoutNs ? 1 : 0)) & 0xffff;
         if (rttNs > timeoutNs) {
             // This node or the peer was paused. As in libknet, such a late pong defers the timeout but is not counted.
             return false;

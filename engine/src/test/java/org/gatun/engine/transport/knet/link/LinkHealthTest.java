@@ -44,6 +44,17 @@ class LinkHealthTest {
     }
 
     @Test
+    void shouldSendExtraPingsToAMemberOnlyIfItsPongsAreNotLate() {
+        loseAt20Seconds();
+        health.setPacing(LinkHealth.Pacing.MEMBER);
+        assertTrue(health.isPingDue(20_100 * MS));
+        health.onPong(20_000 * MS, 21_500 * MS);
+        health.ping(21_500 * MS);
+        health.setPacing(LinkHealth.Pacing.MEMBER);
+        assertFalse(health.isPingDue(21_600 * MS));
+    }
+
+    @Test
     void shouldPingBackToBackUntilANewLinkIsUp() {
         assertTrue(health.isPingDue(0));
         assertEquals(State.STARTING, pingPong(0));
