@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemConfigReader;
+import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
@@ -46,6 +47,7 @@ import org.gatun.sim.ring.RingRecorder;
 class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
     final SimTransport transport;
     final Engine engine;
+    final ConfigMap keys;
     /** The exit notice, or {@code null} if the engine has none. */
     ExitNotice exitNotice;
 
@@ -76,6 +78,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
         final EngineConfiguration settings =
                 EngineConfiguration.check(source, file, new TotemConfigReader(file, resolver()), Path.of("/"));
         gatun = settings.gatun();
+        keys = settings.keys();
         trace.limits(
                 settings.totem().parameters().windowSize(),
                 settings.totem().parameters().maxMessages());

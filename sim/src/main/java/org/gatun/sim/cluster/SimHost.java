@@ -303,6 +303,12 @@ public final class SimHost implements SimWorld.Host {
                 || links.all().stream().allMatch(link -> links.state(link).up());
     }
 
+    /** Returns whether the engine has refused its last reload, because that would have cut it off from a member. */
+    public boolean hasRefusedToRemoveLastLink() {
+        final String error = engine.keys.getString("config.reload_error_message");
+        return error != null && error.contains("removes every link");
+    }
+
     /** Marks the traces as complete. Call when no fault is active and no message is in flight. */
     void settled() {
         if (engine.transport instanceof final SimKnet knet) {
