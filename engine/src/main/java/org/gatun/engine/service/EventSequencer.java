@@ -101,8 +101,14 @@ public final class EventSequencer {
     /** Called when the node reports its quorum state to all clients. */
     public void onQuorumState(final boolean quorate) {
         isQuorate = quorate;
+        for (final Client client : clients.values()) {
+            client.isInformed = !quorate;
+            if (isInMinority && client.waiting.isEmpty()) {
+                // No event waits for a process that only queries, so its time begins here.
+                client.waitingSinceNs = manager.timers.nowNs();
+            }
+        }
         isInMinority &= !quorate;
-        clients.values().forEach(client -> client.isInformed = !quorate);
         if (!clients.isEmpty()) {
             timer.start(POLL_NS);
         }

@@ -57,6 +57,7 @@ final class ContestedMessagesTest {
         ring.run();
         List.of(writer, withoutQuorum, poller, bulk, library).forEach(CpgClient::events);
 
+        run(10 * TIMEOUT_MS);
         node.manager().onUnacknowledgedMessages();
         writer.multicast("contested");
         ring.run();

@@ -101,7 +101,7 @@ public final class KnetFragmentAssembler {
      * none, returns that of the oldest message outside the overflow slots.
      */
     private Message takeSlot(final long number, final long keepNs, final long nowNs) {
-        // A late fragment may be the rest of a dropped message, which would occupy an overflow slot in vain.
+        // A late fragment may be the rest of a dropped message, which would waste an overflow slot.
         final boolean isLate = Long.compareUnsigned(newestNumber - number, MAX_LATE_DISTANCE) < 0;
         newestNumber = isLate ? newestNumber : number;
         int oldest = 0;
