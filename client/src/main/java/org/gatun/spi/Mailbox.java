@@ -1,0 +1,76 @@
+package org.gatun.spi;
+
+import java.nio.ByteBuffer;
+import org.gatun.Member;
+import org.gatun.View;
+
+/**
+ * A membership in a process group whose messages can go to a single member. A message for a member of the same node never
+ * leaves that node. Any other travels in the ring, and only its addressee receives it. The messages from one member to another
+ * arrive at most once and in order. They are lost only around a change of the ring or a disconnection.
+ *
+ * <p>A mailbox has its own connection and event thread, so no listener of the application can delay it. A process may have
+ * several in one group. It needs a Gatun engine on its node. Thread-safe.
+ */
+public interface Mailbox extends AutoCloseable {
+    /** The maximum length of a message in bytes. */
+    int MAX_MESSAGE_BYTES = 32 * 1024;
+
+    /** Opens mailboxes. Every {@link org.gatun.Gatun} of this library implements it. */
+    interface Provider {
+        /** Joins a group, and blocks and fails like {@link org.gatun.Gatun#join}. Throws NOT_SUPPORTED on C corosync. */
+        Mailbox openMailbox(String group, Listener listener);
+    }
+
+    /** Receives the events of a mailbox. All but {@link #onClose} run on its event thread, and must not block. */
+    interface Listener {
+        /** Called once, before any other method. */
+        void onOpen(Mailbox mailbox);
+
+        /** Called with an array-backed buffer, which the listener may keep. */
+        void onMessage(Member from, ByteBuffer message);
+
+        /** Called when the members or the ring have changed, and after each reconnection. */
+        void onView(View view);
+
+        /** Called when the connection to the engine is lost. The next event is a view. */
+        void onDisconnect();
+
+        /**
+         * Called with proof that the process of a former member has exited. A lost connection, a stopped engine or a silent
+         * node is no such proof. The call may be repeated, and is missed by members outside that node's ring.
+         *
+         * @param incarnation the member's {@link Member#incarnation}
+         */
+        default void onExit(final long incarnation) {}
+
+        /**
+         * Called at most once, if anything but {@link #close} ends the mailbox. If that is {@link org.gatun.Gatun#close}, it runs
+         * on the caller's thread and may block, and the mailbox works until it returns.
+         */
+        void onClose();
+    }
+
+    /** Returns this mailbox's address. Its incarnation never changes, and its process id need not be the real one. */
+    Member self();
+
+    /** Returns the real id of this process. */
+    int pid();
+
+    /** Returns whether the mailbox is open and has an engine. */
+    boolean isConnected();
+
+    /**
+     * Sends a message to one member, without blocking. It is dropped if there is no such member.
+     *
+     * @return {@code false} if nothing was sent, because of backpressure or because the mailbox is not connected
+     */
+    boolean offer(Member to, byte[] message);
+
+    /** Sends a message like {@link #offer}, but to all members. It is not ordered with the messages to single members. */
+    boolean offerToAll(byte[] message);
+
+    /** Leaves the group. Idempotent. May be called from any thread. */
+    @Override
+    void close();
+}
