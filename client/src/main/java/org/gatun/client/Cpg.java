@@ -11,6 +11,7 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.client.Connector;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.MailboxMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +106,47 @@ public final class Cpg extends ServiceClient {
             group = groupName.clone();
         }
         return error;
+    }
+
+    /**
+     * Joins as a mailbox, for the implementation of {@link org.gatun.spi.Mailbox}. Configuration changes then list no current
+     * members, and the first ones report them as joined. Messages wait in the connection's queue while the ring is busy.
+     *
+     * @param secret 16 random bytes, which determine the member's incarnation and pid
+     * @return NOT_SUPPORTED if the engine is C corosync, or a result of {@link #join(byte[])}
+     */
+    public CsError joinAsMailbox(final String groupName, final byte[] secret) {
+        final byte[] name = groupName.getBytes(StandardCharsets.UTF_8);
+        final CsError enabled = name.length > Marshal.CPG_NAME_TEXT_MAX ? CsError.NAME_TOO_LONG : enableDatagrams();
+        if (enabled != CsError.OK) {
+            return enabled;
+        }
+        CpgMessages.putJoin(request, 0, name, pid, flags);
+        MemorySegment.copy(
+                MemorySegment.ofArray(secret), 0, request, MailboxMessages.JOIN_SECRET, MailboxMessages.SECRET_LENGTH);
+        final CsError error = call(CpgMessages.JOIN, MailboxMessages.JOIN_LENGTH);
+        if (error == CsError.OK) {
+            group = name;
+            client.setFlowControlMax(1);
+        }
+        return error;
+    }
+
+    /**
+     * Sends up to 32 KiB to another mailbox of the group without blocking, after {@link #joinAsMailbox}.
+     *
+     * @param incarnation that of the addressee, or 0 for all mailboxes on all nodes
+     * @return OK; TRY_AGAIN if the connection's queue is full; NOT_SUPPORTED; TOO_BIG; LIBRARY if the connection is lost
+     */
+    public CsError sendToMailbox(final int nodeId, final long incarnation, final byte[] message) {
+        if (!hasDatagrams || message.length > MailboxMessages.DATA_MAX) {
+            return hasDatagrams ? CsError.TOO_BIG : CsError.NOT_SUPPORTED;
+        }
+        RequestHeader.put(request, 0, MailboxMessages.SEND, MailboxMessages.SEND_DATA + message.length);
+        Marshal.putLong(request, MailboxMessages.SEND_INCARNATION, incarnation);
+        putU32(MailboxMessages.SEND_NODE_ID, nodeId);
+        return CsErrorMapper.ofResult(
+                client.send(request, MailboxMessages.SEND_DATA, MemorySegment.ofArray(message), 0, message.length));
     }
 
     /**

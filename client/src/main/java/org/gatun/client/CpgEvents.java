@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.client.MessageReader.MalformedException;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.MailboxMessages;
 
 /** Decodes CPG events into listener calls. Delivering an unfragmented message does not allocate. Not thread-safe. */
 final class CpgEvents {
@@ -76,6 +77,17 @@ final class CpgEvents {
             }
             case CpgMessages.RING_END_EVENT -> listener.ringEnd();
             case CpgMessages.QUORUM_LOST_EVENT -> listener.quorumLost();
+            case MailboxMessages.MESSAGE_EVENT -> {
+                final CpgMember from = new CpgMember(
+                        event.getInt(MailboxMessages.EVENT_NODE_ID),
+                        event.getInt(MailboxMessages.EVENT_PID),
+                        event.getLong(MailboxMessages.EVENT_INCARNATION),
+                        CpgReason.UNDEFINED);
+                final int length = event.length() - MailboxMessages.EVENT_DATA;
+                listener.mailboxMessage(
+                        from, event.segment().asSlice(event.locate(MailboxMessages.EVENT_DATA, length), length));
+            }
+            case MailboxMessages.EXIT_EVENT -> listener.mailboxExited(event.getLong(MailboxMessages.EVENT_INCARNATION));
             default -> throw event.malformed();
         }
     }

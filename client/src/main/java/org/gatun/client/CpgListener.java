@@ -56,4 +56,14 @@ public interface CpgListener {
      * corosync.
      */
     default void quorumLost() {}
+
+    /**
+     * Called for each message to this mailbox, after {@link Cpg#joinAsMailbox}.
+     *
+     * @param message the bytes, valid only until this method returns
+     */
+    default void mailboxMessage(final CpgMember from, final MemorySegment message) {}
+
+    /** Called with proof that the process of a mailbox has exited, after {@link Cpg#joinAsMailbox}. */
+    default void mailboxExited(final long incarnation) {}
 }

@@ -222,7 +222,7 @@ final class EventLoop {
         }
     }
 
-    private static void report(final Throwable failure) {
+    static void report(final Throwable failure) {
         final Thread thread = Thread.currentThread();
         try {
             thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);

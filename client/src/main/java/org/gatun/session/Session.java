@@ -1,10 +1,12 @@
 package org.gatun.session;
 
 import java.time.Duration;
+import java.util.Deque;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.gatun.ClusterNodes;
@@ -20,10 +22,11 @@ import org.gatun.ReplicaOptions;
 import org.gatun.StateMachine;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.spi.DiskGate;
+import org.gatun.spi.Mailbox;
 import org.gatun.spi.ReplicaProvider;
 
 /** The implementation of {@link Gatun}. */
-public final class Session implements Gatun {
+public final class Session implements Gatun, Mailbox.Provider {
     private final Supplier<EventPoller> pollers;
     private final EventLoop loop;
     private final SessionKeys keys;
@@ -31,6 +34,8 @@ public final class Session implements Gatun {
     private final SessionNodes nodes;
     /** One session for each replica, so that no listener can delay the replication protocol. */
     private final Set<Session> replicaSessions = ConcurrentHashMap.newKeySet();
+    /** The open mailboxes, newest first. */
+    private final Deque<JoinedMailbox> mailboxes = new ConcurrentLinkedDeque<>();
     /** The replica that this session serves, once it has started, or {@code null}. */
     private volatile Replica replica;
 
@@ -77,6 +82,23 @@ public final class Session implements Gatun {
                 Objects.requireNonNull(listener));
         group.start("join group " + name);
         return group;
+    }
+
+    @Override
+    public Mailbox openMailbox(final String group, final Mailbox.Listener listener) {
+        Objects.requireNonNull(listener);
+        final EventLoop own = new EventLoop(loop.engine, pollers.get(), true);
+        final JoinedMailbox mailbox = new JoinedMailbox(own, group, listener, mailboxes::remove);
+        mailboxes.addFirst(mailbox);
+        try {
+            loop.checkOpen();
+            own.start();
+            mailbox.start("join group " + group);
+            return mailbox;
+        } catch (final RuntimeException | Error e) {
+            mailbox.close();
+            throw e;
+        }
     }
 
     @Override
@@ -138,6 +160,7 @@ public final class Session implements Gatun {
 
     @Override
     public void close() {
+        mailboxes.forEach(JoinedMailbox::notifyAndClose);
         if (replica != null) {
             replica.close();
         }
@@ -146,6 +169,8 @@ public final class Session implements Gatun {
 
     private void closeConnections() {
         loop.close();
+        // Another thread may have opened one meanwhile.
+        mailboxes.forEach(JoinedMailbox::notifyAndClose);
         replicaSessions.forEach(Session::close);
         keys.disconnect();
         nodes.close();

@@ -49,6 +49,9 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
     /** Called when the engine whose state was last reported has disconnected. By default, the listener is not notified. */
     void onDisconnected() {}
 
+    /** Called once, by the thread that has ended the subscription. */
+    void onEnded() {}
+
     /** Closes the connection that was open when the subscription ended. */
     void close(final P last) {
         last.close();
@@ -266,10 +269,11 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
             close(last);
         }
         loop.signalChange();
+        onEnded();
     }
 
     @Override
-    public final void close() {
+    public void close() {
         end(null);
     }
 

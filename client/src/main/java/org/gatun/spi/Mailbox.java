@@ -30,7 +30,7 @@ public interface Mailbox extends AutoCloseable {
         /** Called with an array-backed buffer, which the listener may keep. */
         void onMessage(Member from, ByteBuffer message);
 
-        /** Called when the members or the ring have changed, and after each reconnection. */
+        /** Called when the members or the ring have changed, and after each reconnection. It reports neither quorum nor gaps. */
         void onView(View view);
 
         /** Called when the connection to the engine is lost. The next event is a view. */
@@ -63,7 +63,7 @@ public interface Mailbox extends AutoCloseable {
     /**
      * Sends a message to one member, without blocking. It is dropped if there is no such member.
      *
-     * @return {@code false} if nothing was sent, because of backpressure or because the mailbox is not connected
+     * @return {@code false} if nothing was sent, because of backpressure, a lost connection or too long a message
      */
     boolean offer(Member to, byte[] message);
 

@@ -25,6 +25,9 @@ final class CpgConnection {
     /** The incarnation of the last join, or 0. Only a client that has one is told those of others. */
     long incarnation;
 
+    /** Whether the last join was that of a mailbox; see {@link CpgMailboxes}. */
+    boolean isMailbox;
+
     boolean isFinalised;
     /** Whether {@link CpgEventGate} queues the events of this client. */
     boolean isHeld;

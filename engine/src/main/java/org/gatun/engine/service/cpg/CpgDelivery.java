@@ -56,6 +56,9 @@ final class CpgDelivery {
             final CpgConnection connection = nodeId == context.localNodeId() ? group.connectionOf(pid) : null;
             if (connection != null && connection.state == CpgConnection.State.JOIN_STARTED) {
                 connection.state = CpgConnection.State.JOIN_COMPLETED;
+                if (connection.isMailbox) {
+                    notifier.introduceMembers(connection);
+                }
             }
             final long incarnation = CpgExecMessages.incarnation(message, CpgExecMessages.JOIN_LENGTH, 1, 0);
             final CpgGroupMember process = new CpgGroupMember(nodeId, pid, incarnation, group);

@@ -78,6 +78,11 @@ final class CpgEventGate {
             final MemorySegment body,
             final long offset,
             final int length) {
+        if (connection.isMailbox) {
+            // Its events claim no quorum, and must not wait until the process has read its other connections.
+            connection.session.event(head.segment(), 0, head.length(), body, offset, length);
+            return;
+        }
         connection.isHeld |= isClosed && kind == EventSequencer.Kind.MESSAGE;
         if (!connection.isHeld) {
             sequencer.send(connection.session, kind, head.segment(), head.length(), body, offset, length);

@@ -1,5 +1,6 @@
 package org.gatun.engine.service.cpg;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.gatun.engine.log.Loggers;
@@ -60,13 +61,57 @@ final class CpgNotifier {
             final List<CpgGroupMember> changed,
             final int countField,
             final int reason) {
-        if (group.connections.length > 0 && Math.max(group.processes.size(), changed.size()) > LIST_MAX) {
+        if (Math.max(group.processes.size(), changed.size()) > LIST_MAX
+                && Arrays.stream(group.connections).anyMatch(connection -> !connection.isMailbox)) {
             LOGGER.warn(
                     "Process group has too many members for one client notification: reporting only the first {}",
                     LIST_MAX);
         }
-        final List<CpgGroupMember> listed = current.stream().limit(LIST_MAX).toList();
-        final List<CpgGroupMember> changes = changed.stream().limit(LIST_MAX).toList();
+        putChange(
+                group,
+                current.stream().limit(LIST_MAX).toList(),
+                changed.stream().limit(LIST_MAX).toList(),
+                countField,
+                reason);
+        for (final CpgConnection connection : group.connections) {
+            if (connection.receives() && !connection.isMailbox) {
+                sendChange(connection);
+            }
+        }
+        for (final CpgConnection connection : group.connections) {
+            if (connection.receives() && connection.isMailbox) {
+                sendToMailbox(connection, changed, countField, reason);
+            }
+        }
+        for (final CpgConnection connection : connections) {
+            if (connection.wantsInitialTotemConfiguration && !connection.hasInitialTotemConfiguration) {
+                sendTotemConfiguration(connection);
+                connection.hasInitialTotemConfiguration = true;
+            }
+        }
+    }
+
+    /** Reports the present members to a mailbox whose own join is about to be reported. */
+    void introduceMembers(final CpgConnection mailbox) {
+        sendToMailbox(mailbox, mailbox.group.processes, CpgMessages.CONFIGURATION_JOINED, CpgMessages.REASON_JOIN);
+    }
+
+    /** A mailbox keeps its own list of the members, so it gets all changes, and only those. */
+    private void sendToMailbox(
+            final CpgConnection mailbox, final List<CpgGroupMember> changed, final int countField, final int reason) {
+        for (int from = 0; from < changed.size(); from += LIST_MAX) {
+            final List<CpgGroupMember> part = changed.subList(from, Math.min(from + LIST_MAX, changed.size()));
+            putChange(mailbox.group, List.of(), part, countField, reason);
+            sendChange(mailbox);
+        }
+    }
+
+    private void putChange(
+            final CpgGroup group,
+            final List<CpgGroupMember> listed,
+            final List<CpgGroupMember> changes,
+            final int countField,
+            final int reason) {
         writer.begin(CpgMessages.configurationLength(listed.size() + changes.size()))
                 .putBytes(CpgMessages.EVENT_GROUP, group.nameField)
                 .putLong(CpgMessages.CONFIGURATION_MEMBERS, listed.size())
@@ -76,20 +121,13 @@ final class CpgNotifier {
         incarnations.begin((listed.size() + changes.size()) * Long.BYTES);
         CpgGroupMember.putIncarnations(incarnations, 0, listed);
         CpgGroupMember.putIncarnations(incarnations, listed.size() * Long.BYTES, changes);
-        for (final CpgConnection connection : group.connections) {
-            if (connection.receives()) {
-                final int extra = connection.incarnation == 0 ? 0 : incarnations.length();
-                writer.putHeader(CpgMessages.CONFIGURATION_EVENT, writer.length() + extra, CsError.OK);
-                gate.send(connection, EventSequencer.Kind.VIEW, writer, incarnations.segment(), 0, extra);
-                connection.isInterrupted = true;
-            }
-        }
-        for (final CpgConnection connection : connections) {
-            if (connection.wantsInitialTotemConfiguration && !connection.hasInitialTotemConfiguration) {
-                sendTotemConfiguration(connection);
-                connection.hasInitialTotemConfiguration = true;
-            }
-        }
+    }
+
+    private void sendChange(final CpgConnection connection) {
+        final int extra = connection.incarnation == 0 ? 0 : incarnations.length();
+        writer.putHeader(CpgMessages.CONFIGURATION_EVENT, writer.length() + extra, CsError.OK);
+        gate.send(connection, EventSequencer.Kind.VIEW, writer, incarnations.segment(), 0, extra);
+        connection.isInterrupted = true;
     }
 
     /**

@@ -19,6 +19,7 @@ import org.gatun.engine.totem.srp.state.LatencyHistogram;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.MailboxMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.server.ClientSession;
 import org.gatun.natives.abi.LinuxAbi;
@@ -53,6 +54,7 @@ public final class CpgService extends Service {
     private CpgNotifier notifier;
     private CpgSender sender;
     private CpgDatagrams datagrams;
+    private CpgMailboxes mailboxes;
     private BlockingTaskExecutor background;
     private long connectionCount;
 
@@ -68,13 +70,20 @@ public final class CpgService extends Service {
         notifier = new CpgNotifier(gate);
         sender = new CpgSender(context, times);
         datagrams = new CpgDatagrams(context, groups);
+        mailboxes = new CpgMailboxes(context, groups);
         final ProcessListSync exchange = new ProcessListSync(context, groups, notifier);
         final CpgDelivery delivery = new CpgDelivery(context, groups, gate, notifier, exchange, times);
         context.onSynchronisation(exchange);
         context.onMessage(CpgExecMessages.JOIN, CpgExecMessages.JOIN_LENGTH, delivery::onJoin);
         context.onMessage(CpgExecMessages.LEAVE, CpgExecMessages.JOIN_LENGTH, delivery::onLeave);
         context.onMessage(CpgExecMessages.JOIN_LIST, CpgExecMessages.ENTRIES, exchange::onJoinList);
-        context.onMessage(CpgExecMessages.MULTICAST, CpgExecMessages.MULTICAST_DATA, delivery::onMulticast);
+        context.onMessage(CpgExecMessages.MULTICAST, CpgExecMessages.MULTICAST_DATA, (message, nodeId) -> {
+            if (CpgMailboxes.matches(message)) {
+                mailboxes.onMulticast(message, nodeId);
+            } else {
+                delivery.onMulticast(message, nodeId);
+            }
+        });
         // Nodes that still send the old down list compute the departed members locally, as all others do.
         context.onMessage(CpgExecMessages.OLD_DOWN_LIST, 0, (message, nodeId) -> {});
         context.onMessage(CpgExecMessages.DOWN_LIST, CpgExecMessages.LEFT_NODES, exchange::onDownList);
@@ -94,7 +103,8 @@ public final class CpgService extends Service {
                 flowControlled(CpgMessages.FREE_LENGTH, this::zeroCopyFree),
                 flowControlled(CpgMessages.EXECUTE_LENGTH, this::zeroCopyExecute),
                 flowControlled(CpgMessages.PARTIAL_DATA, this::partialMulticast),
-                new ClientRequestType(this::sendDatagram, CpgMessages.DATAGRAM_DATA, false, false));
+                new ClientRequestType(this::sendDatagram, CpgMessages.DATAGRAM_DATA, false, false),
+                new ClientRequestType(this::sendToMailbox, MailboxMessages.SEND_DATA, true, false));
     }
 
     /** Returns the sampled latency from sending a local client's message to its delivery on this node. */
@@ -171,7 +181,9 @@ public final class CpgService extends Service {
         if (!GroupTable.isValidName(request, CpgMessages.REQUEST_GROUP)) {
             return CsError.NAME_TOO_LONG;
         }
-        final int pid = request.getInt(CpgMessages.REQUEST_PID);
+        final boolean isMailbox = request.length() == MailboxMessages.JOIN_LENGTH;
+        final long incarnation = incarnationOf(request);
+        final int pid = isMailbox ? MailboxMessages.pid(incarnation) : request.getInt(CpgMessages.REQUEST_PID);
         final CpgGroup known = groups.find(request, CpgMessages.REQUEST_GROUP);
         final CpgConnection other = known == null ? null : known.connectionOf(pid);
         if (other != null) {
@@ -185,15 +197,22 @@ public final class CpgService extends Service {
             return connection.state == CpgConnection.State.LEAVE_STARTED ? CsError.BUSY : CsError.EXIST;
         }
         final long name = request.offsetOf(CpgMessages.REQUEST_GROUP);
-        final long incarnation = request.length() == CpgMessages.EXTENDED_JOIN_LENGTH
-                ? request.getLong(CpgMessages.JOIN_INCARNATION)
-                : 0;
         final CsError error = sender.join(request.segment().asSlice(name, Marshal.CPG_NAME_LENGTH), pid, incarnation);
         if (error == CsError.OK) {
             final CpgGroup group = groups.intern(request, CpgMessages.REQUEST_GROUP);
             connection.joinStarted(group, pid, incarnation, request.getInt(CpgMessages.JOIN_FLAGS));
+            connection.isMailbox = isMailbox;
         }
         return error;
+    }
+
+    private static long incarnationOf(final MessageReader join) {
+        if (join.length() == MailboxMessages.JOIN_LENGTH) {
+            final byte[] secret = new byte[MailboxMessages.SECRET_LENGTH];
+            join.getBytes(MailboxMessages.JOIN_SECRET, secret, secret.length);
+            return MailboxMessages.incarnation(secret);
+        }
+        return join.length() == CpgMessages.EXTENDED_JOIN_LENGTH ? join.getLong(CpgMessages.JOIN_INCARNATION) : 0;
     }
 
     /**
@@ -227,12 +246,22 @@ public final class CpgService extends Service {
         } else if (length < 0 || length > maxLength) {
             warn(wrongLength, "Dropped a client multicast with an invalid length: pid={}, length={}", session, length);
         } else if (!sender.multicast(connection, isSafe(request), request.segment(), data, length)) {
-            warn(
-                    queueFull,
-                    "Dropped a client multicast because the send queue is full: pid={}, length={}",
-                    session,
-                    length);
+            warnQueueFull(session, length);
         }
+    }
+
+    private void sendToMailbox(final ClientSession session, final MessageReader request) {
+        if (!mailboxes.send(connection(session), request)) {
+            warnQueueFull(session, request.length() - MailboxMessages.SEND_DATA);
+        }
+    }
+
+    private void warnQueueFull(final ClientSession session, final int length) {
+        warn(
+                queueFull,
+                "Dropped a client multicast because the send queue is full: pid={}, length={}",
+                session,
+                length);
     }
 
     private void partialMulticast(final ClientSession session, final MessageReader request) {

@@ -1,0 +1,255 @@
+package org.gatun.session;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.gatun.Member;
+import org.gatun.View;
+import org.gatun.client.Cpg;
+import org.gatun.client.CpgListener;
+import org.gatun.client.CpgMember;
+import org.gatun.client.CpgReason;
+import org.gatun.client.CsException;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.client.Connector;
+import org.gatun.ipc.message.MailboxMessages;
+import org.gatun.spi.Mailbox;
+
+/** The implementation of {@link Mailbox}. It owns its event loop, and rejoins with the same address after an engine restart. */
+final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final String group;
+    private final Listener listener;
+    private final Consumer<JoinedMailbox> onClosed;
+    private final byte[] secret = new byte[MailboxMessages.SECRET_LENGTH];
+    private final long incarnation;
+    /** Serializes the offers. It is never held during a call that waits for the engine. */
+    private final Object offers = new Object();
+    /** Set by the first thread that ends the mailbox, which alone may call {@link Listener#onClose}. */
+    private final AtomicBoolean isClosing = new AtomicBoolean();
+
+    /** The members of the last view, or {@code null} before the first. Confined to the loop thread. */
+    private Set<Member> reported;
+
+    private volatile Member self;
+    private volatile boolean isOpened;
+
+    /**
+     * Creates a mailbox that has not joined yet.
+     *
+     * @param onClosed called once, when it has ended and {@link Listener#onClose} has returned
+     */
+    JoinedMailbox(
+            final EventLoop loop, final String group, final Listener listener, final Consumer<JoinedMailbox> onClosed) {
+        super(loop);
+        this.group = group;
+        this.listener = listener;
+        this.onClosed = onClosed;
+        RANDOM.nextBytes(secret);
+        incarnation = MailboxMessages.incarnation(secret);
+    }
+
+    @Override
+    Cpg open(final ClientEndpoint endpoint) throws CsException {
+        return Cpg.open(endpoint, new CpgHandler(), false);
+    }
+
+    @Override
+    void subscribe(final Cpg opened) throws CsException {
+        self = new Member(opened.localNodeId(), MailboxMessages.pid(incarnation), incarnation);
+        final CsError error = opened.joinAsMailbox(group, secret);
+        if (error != CsError.OK) {
+            // The engine may still list the previous connection as a member.
+            final CsException failure = new CsException("join", error == CsError.EXIST ? CsError.TRY_AGAIN : error);
+            if (error == CsError.NOT_SUPPORTED) {
+                failure.initCause(new UnsupportedOperationException("this group needs a Gatun engine on this node"));
+                end(failure);
+            }
+            throw failure;
+        }
+    }
+
+    /** Handles the events of one connection. */
+    private final class CpgHandler implements CpgListener {
+        private final Set<Member> members = new TreeSet<>();
+        private final Set<Member> joined = new TreeSet<>();
+        private final Set<Member> left = new TreeSet<>();
+        private final Map<Member, CpgReason> reasons = new HashMap<>();
+
+        @Override
+        public void deliver(
+                final int nodeId, final int pid, final MemorySegment message, final long offset, final int length) {
+            // The sender is not a mailbox.
+        }
+
+        @Override
+        public void mailboxMessage(final CpgMember from, final MemorySegment message) {
+            if (isReady() && !isEnded()) {
+                listener.onMessage(member(from), ByteBuffer.wrap(message.toArray(ValueLayout.JAVA_BYTE)));
+            }
+        }
+
+        @Override
+        public void mailboxExited(final long exited) {
+            if (isReady() && !isEnded()) {
+                listener.onExit(exited);
+            }
+        }
+
+        @Override
+        public void configurationChange(
+                final List<CpgMember> none, final List<CpgMember> leaves, final List<CpgMember> joins) {
+            for (final CpgMember leave : leaves) {
+                members.remove(member(leave));
+                joined.remove(member(leave));
+                left.add(member(leave));
+                reasons.put(member(leave), leave.reason());
+            }
+            for (final CpgMember join : joins) {
+                members.add(member(join));
+                joined.add(member(join));
+                reasons.put(member(join), join.reason());
+            }
+            // The changes of a ring change make one view, when the ring is reported.
+            if (!reasons.containsValue(CpgReason.NODE_UP) && !reasons.containsValue(CpgReason.NODE_DOWN)) {
+                notifyView();
+            }
+        }
+
+        @Override
+        public void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {
+            notifyView();
+        }
+
+        private void notifyView() {
+            if (isEnded() || !members.contains(self)) {
+                return;
+            }
+            if (reported == null) {
+                joined.retainAll(Set.of(self));
+                reasons.keySet().retainAll(joined);
+            } else if (!isReady()) {
+                joined.removeAll(reported);
+                left.addAll(reported);
+                left.removeAll(members);
+                reasons.clear();
+            }
+            final View view = new View(
+                    List.copyOf(members), List.copyOf(joined), List.copyOf(left), reasons, Optional.empty(), false);
+            reported = Set.copyOf(members);
+            joined.clear();
+            left.clear();
+            reasons.clear();
+            deliverState(() -> {
+                if (!isOpened) {
+                    listener.onOpen(JoinedMailbox.this);
+                    isOpened = true;
+                }
+                if (!isEnded()) {
+                    listener.onView(view);
+                }
+            });
+        }
+
+        private static Member member(final CpgMember record) {
+            return new Member(record.nodeId(), record.pid(), record.incarnation());
+        }
+    }
+
+    @Override
+    void onDisconnected() {
+        if (!isEnded()) {
+            listener.onDisconnect();
+        }
+    }
+
+    @Override
+    public Member self() {
+        return self;
+    }
+
+    @Override
+    public int pid() {
+        return Connector.pidAt(loop.engine.endpoint);
+    }
+
+    @Override
+    public boolean isConnected() {
+        final Cpg current = connection();
+        return current != null && isReady() && !loop.isClosed() && current.isConnected();
+    }
+
+    @Override
+    public boolean offer(final Member to, final byte[] message) {
+        // A member without an incarnation is no mailbox.
+        return to.incarnation() == MailboxMessages.ALL || send(to.nodeId(), to.incarnation(), message);
+    }
+
+    @Override
+    public boolean offerToAll(final byte[] message) {
+        return send(0, MailboxMessages.ALL, message);
+    }
+
+    private boolean send(final int nodeId, final long to, final byte[] message) {
+        synchronized (offers) {
+            final Cpg current = connection();
+            return current != null && isReady() && current.sendToMailbox(nodeId, to, message) == CsError.OK;
+        }
+    }
+
+    @Override
+    void close(final Cpg last) {
+        final boolean isMember;
+        // Waits for the last offer. Later ones find no connection.
+        synchronized (offers) {
+            isMember = isReady();
+        }
+        if (isMember) {
+            last.shortenTimeout(loop.engine.leaveTimeoutMs());
+            last.leave();
+        }
+        last.close();
+    }
+
+    @Override
+    void onEnded() {
+        loop.close();
+        notifyAndClose();
+    }
+
+    /** Calls {@link Listener#onClose} and then ends the mailbox, unless it is closing already. */
+    void notifyAndClose() {
+        if (isClosing.compareAndSet(false, true)) {
+            try {
+                if (isOpened) {
+                    listener.onClose();
+                }
+            } catch (final RuntimeException e) {
+                EventLoop.report(e);
+            } finally {
+                end(null);
+                onClosed.accept(this);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        final boolean isFirst = isClosing.compareAndSet(false, true);
+        end(null);
+        if (isFirst) {
+            onClosed.accept(this);
+        }
+    }
+}
