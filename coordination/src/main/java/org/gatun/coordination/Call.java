@@ -10,16 +10,27 @@ import java.io.IOException;
  * @param client the random id of the caller's {@link StoreClient}
  * @param number the call's position among that client's calls
  * @param firstPending the lowest number of a write whose reply the client still needs
+ * @param seen what the client had seen when it first sent the call. The call fails in any other state
  */
-record Call(long client, long number, long firstPending, Request request) {
+record Call(long client, long number, long firstPending, Position seen, Request request) {
+    /** Returns a call that a server makes itself. */
+    static Call ofServer(final Position seen, final Request request) {
+        return new Call(0, 0, 0, seen, request);
+    }
+
+    Call with(final Request other) {
+        return new Call(client, number, firstPending, seen, other);
+    }
+
     void write(final DataOutputStream out) throws IOException {
         out.writeLong(client);
         out.writeLong(number);
         out.writeLong(firstPending);
+        seen.write(out);
         request.write(out);
     }
 
     static Call read(final DataInputStream in) throws IOException {
-        return new Call(in.readLong(), in.readLong(), in.readLong(), Request.read(in));
+        return new Call(in.readLong(), in.readLong(), in.readLong(), Position.read(in), Request.read(in));
     }
 }

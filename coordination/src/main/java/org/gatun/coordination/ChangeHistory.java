@@ -1,80 +1,65 @@
 package org.gatun.coordination;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Collection;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.gatun.coordination.Reply.Status;
-import org.jspecify.annotations.Nullable;
 
-/** The latest changes of a store, from which watches resume. It is part of the replicated state. Not thread-safe. */
+/** Entries for each of the latest revisions of a store. Not thread-safe. */
 final class ChangeHistory {
-    /** The {@linkplain Entry#footprint footprint} of the changes that are kept. */
+    /** The {@linkplain Entry#footprint footprint} of the entries that are kept. */
     static final long MAX_BYTES = 16 * 1024 * 1024;
-    /** A watch without a match advances after this much, so that its revision stays in the history. */
-    static final long PROGRESS_BYTES = MAX_BYTES / 4;
 
-    private final Deque<Entry> changes = new ArrayDeque<>();
+    private final NavigableMap<Long, List<Entry>> revisions = new TreeMap<>();
     private long bytes;
     private long compacted;
 
-    /** Creates a history that has all changes after a revision. */
-    ChangeHistory(final long compacted, final List<Entry> changes) {
+    /** Creates an empty history that begins after a revision. */
+    ChangeHistory(final long compacted) {
         this.compacted = compacted;
-        changes.forEach(this::add);
     }
 
-    void add(final Entry change) {
-        changes.add(change);
-        bytes += change.footprint();
+    void add(final long revision, final List<Entry> entries) {
+        revisions.put(revision, List.copyOf(entries));
+        bytes += footprintOf(entries);
         while (bytes > MAX_BYTES) {
-            compacted = changes.getFirst().revision();
-            bytes -= changes.removeFirst().footprint();
+            compacted = revisions.firstKey();
+            bytes -= footprintOf(revisions.pollFirstEntry().getValue());
         }
     }
 
-    /** Returns the revision of the last change that was dropped, or 0. */
+    private static long footprintOf(final List<Entry> entries) {
+        long sum = 0;
+        for (final Entry entry : entries) {
+            sum += entry.footprint();
+        }
+        return sum;
+    }
+
+    /** Returns the last revision that was dropped. */
     long compacted() {
         return compacted;
     }
 
-    /** Returns the revision of the last change, or 0. */
     long revision() {
-        return changes.isEmpty() ? compacted : changes.getLast().revision();
+        return revisions.isEmpty() ? compacted : revisions.lastKey();
     }
 
-    List<Entry> copy() {
-        return List.copyOf(changes);
+    /** Returns whether the history has everything after a revision. */
+    boolean covers(final long revision) {
+        return compacted <= revision && revision <= revision();
     }
 
-    /**
-     * Returns the changes after a revision. That revision or the next must be in the history, which rejects one that
-     * only a lost state has had: the indexes of a recovered state begin far above it.
-     *
-     * @return the reply to the watch, or {@code null} if it has to wait
-     */
-    @Nullable
-    Reply after(final long revision, final Predicate<String> isWatched) {
-        final List<Entry> matches = new ArrayList<>();
-        boolean isKnown = revision == compacted;
-        long skippedBytes = 0;
-        for (final Entry change : changes.reversed()) {
-            isKnown |= change.revision() == revision || change.revision() == revision + 1;
-            if (change.revision() <= revision) {
-                break;
-            }
-            skippedBytes += change.footprint();
-            if (isWatched.test(change.key())) {
-                matches.add(change);
-            }
-        }
-        if (revision < compacted || !isKnown) {
-            return Reply.failure(
-                    Status.REVISION_UNAVAILABLE,
-                    "revision " + revision + " is not among those of the store's history, from " + compacted + " to "
-                            + revision());
-        }
-        return matches.isEmpty() && skippedBytes < PROGRESS_BYTES ? null : Reply.of(revision(), matches.reversed());
+    /** Returns a view of the entries of each later revision, the oldest first. */
+    Collection<List<Entry>> after(final long revision) {
+        return revisions.tailMap(revision, false).values();
+    }
+
+    Reply unavailable(final long revision) {
+        return Reply.failure(
+                Status.REVISION_UNAVAILABLE,
+                "revision " + revision + " is not among those of the store's history, from " + compacted + " to "
+                        + revision());
     }
 }

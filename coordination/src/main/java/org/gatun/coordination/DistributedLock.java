@@ -14,14 +14,14 @@ import org.gatun.coordination.Request.Op;
  * their requests; one whose {@linkplain StoreSession session} ends queues again. The lock belongs to no thread, and is
  * not reentrant. Thread-safe.
  *
- * <p>A holder that is cut off or paused may learn late that it has lost the lock. A resource is safe from that if it
+ * <p>A holder may be paused between its check of {@link LockGrant#isHeld} and its action. A resource is safe from that if it
  * rejects a {@linkplain LockGrant#fencingToken fencing token} below the highest that it has seen.
  *
  * <p>The algorithm is that of ZooKeeper (Hunt et al., "ZooKeeper: Wait-free coordination for Internet-scale systems",
  * section 2.4): each request is a key of a session, and waits for the deletion of the one before it.
  */
 public final class DistributedLock {
-    static final char SEPARATOR = 0;
+    private static final char SEPARATOR = 0;
 
     /** The time that a request has for its commit, even if it does not wait for a holder. */
     private static final long MIN_CALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
@@ -32,6 +32,15 @@ public final class DistributedLock {
     DistributedLock(final Store store, final String name) {
         this.store = store;
         prefix = StoreMachine.RESERVED + name + SEPARATOR;
+    }
+
+    /** Returns the prefix that the key of a request shares with the others of its lock. */
+    static String queueOf(final String key) {
+        return key.substring(0, key.lastIndexOf(SEPARATOR) + 1);
+    }
+
+    static String nameOf(final String key) {
+        return key.substring(1, key.lastIndexOf(SEPARATOR));
     }
 
     /** Waits for the lock like {@link #tryAcquire}, without a timeout. */
@@ -49,14 +58,13 @@ public final class DistributedLock {
      *     or if it is closed or its state is lost
      */
     public Optional<LockGrant> tryAcquire(final Duration timeout) throws InterruptedException {
-        store.client.checkMayBlock();
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
         final long startNs = System.nanoTime();
         final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         while (true) {
-            final StoreSession session = store.lockSession();
+            final StoreSession session = store.client.lockSession();
             try {
                 return tryAcquire(session, startNs, timeoutNs);
             } catch (final SessionEndedException e) {
@@ -67,7 +75,7 @@ public final class DistributedLock {
 
     private Optional<LockGrant> tryAcquire(final StoreSession session, final long startNs, final long timeoutNs)
             throws InterruptedException {
-        final String key = prefix + session.key.substring(1) + "/" + StoreSession.SEQUENCE.incrementAndGet();
+        final String key = prefix + StoreSession.idOf(session.key) + "/" + store.client.sequence.incrementAndGet();
         long token = 0;
         try {
             Reply place = call(
@@ -80,33 +88,35 @@ public final class DistributedLock {
                 final String previous = place.entries().getFirst().key();
                 place = call(session, new Request(Op.AWAIT, previous, 0, key, Wire.EMPTY), startNs, timeoutNs);
             }
+            // The replies may be old, so only the lease shows that the request still exists.
+            Store.await(session.opened, MIN_CALL_TIMEOUT_NS);
+            session.checkOpen();
             return Optional.of(new LockGrant(store, session, key, token));
         } catch (final TimeoutException e) {
-            final CompletableFuture<Boolean> removed = session.remove(key);
+            final CompletableFuture<Reply> removed = store.client.remove(key);
             if (token == 0) {
                 throw store.timedOut();
             }
             // Otherwise this request could still be ahead of a later one, which would then miss a free lock.
-            store.awaitQuietly(removed, MIN_CALL_TIMEOUT_NS);
+            Store.awaitQuietly(removed, MIN_CALL_TIMEOUT_NS);
             return Optional.empty();
         } catch (final InterruptedException | RuntimeException | Error e) {
-            final CompletableFuture<Boolean> _ = session.remove(key);
+            final CompletableFuture<Reply> _ = store.client.remove(key);
             throw e;
         }
     }
 
     /** Returns the process that holds the lock, if any does. */
     public Optional<Member> holder() {
-        return store.call(new Request(Op.LIST, prefix, 0)).entries().stream()
-                .min(Comparator.comparingLong(Entry::revision))
-                .flatMap(Entry::owner);
+        return new Listing(store, prefix)
+                .stream().min(Comparator.comparingLong(Entry::revision)).flatMap(Entry::owner);
     }
 
     private Reply call(final StoreSession session, final Request request, final long startNs, final long timeoutNs)
             throws InterruptedException, TimeoutException {
         final CompletableFuture<Reply> call = session.bind(store.client.call(request));
         try {
-            return store.await(call, timeoutNs - (System.nanoTime() - startNs));
+            return Store.await(call, timeoutNs - (System.nanoTime() - startNs));
         } finally {
             call.cancel(false);
         }

@@ -67,8 +67,28 @@ public final class DistributedMap<V> {
     /** Returns a new map with all keys and values at one moment. */
     public SortedMap<String, V> toMap() {
         final SortedMap<String, V> copy = new TreeMap<>();
-        store.list(prefix).entries().forEach(entry -> copy.put(entry.key().substring(prefix.length()), decode(entry)));
+        store.list(prefix).forEach(entry -> copy.put(keyOf(entry), decode(entry)));
         return copy;
+    }
+
+    /** Returns a watch that delivers the current content, and then each change. The caller must close it. */
+    public MapWatch<V> watch() {
+        final Listing content = store.list(prefix);
+        return new MapWatch<>(this, content, store.watch(prefix, content.revision()));
+    }
+
+    /** Returns the write that creates or replaces a key, for {@link Store#writeAll}, a condition or an owner. */
+    public Write putting(final String key, final V value) {
+        return encode(key, value);
+    }
+
+    /** Returns the write that removes a key, like {@link #putting}. */
+    public Write removing(final String key) {
+        return Write.delete(prefix + key);
+    }
+
+    String keyOf(final Entry entry) {
+        return entry.key().substring(prefix.length());
     }
 
     private Write encode(final String key, final V value) {
@@ -79,7 +99,7 @@ public final class DistributedMap<V> {
         }
     }
 
-    private V decode(final Entry entry) {
+    V decode(final Entry entry) {
         try {
             return codec.decode(entry.value());
         } catch (final IOException e) {

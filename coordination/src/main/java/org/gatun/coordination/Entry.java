@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Entry {
     private static final int DELETED = -1;
     /** The heap that an entry takes without its key and value, approximately. */
-    private static final int OVERHEAD_BYTES = 128;
+    private static final int OVERHEAD_BYTES = 192;
 
     final byte[] bytes;
     /** The key of the session that owns this key, or the empty string. */
@@ -29,6 +29,10 @@ public final class Entry {
         this.session = session;
         this.bytes = bytes;
         this.isDeleted = isDeleted;
+    }
+
+    static Entry deletion(final String key, final long revision, final String session) {
+        return new Entry(key, revision, session, Wire.EMPTY, true);
     }
 
     /** Returns the key. */
@@ -77,7 +81,7 @@ public final class Entry {
     }
 
     long footprint() {
-        return (long) OVERHEAD_BYTES + key.length() + bytes.length;
+        return OVERHEAD_BYTES + 2L * (key.length() + session.length()) + bytes.length;
     }
 
     void write(final DataOutputStream out) throws IOException {

@@ -1,5 +1,6 @@
 package org.gatun.coordination;
 
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -10,7 +11,7 @@ import org.gatun.ipc.api.CsError;
 /** The threads of a process's leaders, which must stop before its store closes. Thread-safe. */
 final class JobThreads {
     /** A shutdown hook must not wait for ever, because the job may be the caller of {@link System#exit}. */
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final String name;
     private final Set<Thread> threads = new HashSet<>();
@@ -34,8 +35,12 @@ final class JobThreads {
         }
     }
 
-    /** Interrupts the jobs other than the caller's, and waits for them until the timeout, even after an interrupt. */
-    void close() {
+    /**
+     * Interrupts the jobs other than the caller's, and waits for them until the timeout, even after an interrupt.
+     *
+     * @return whether they have stopped
+     */
+    boolean close() {
         final List<Thread> others;
         synchronized (this) {
             isClosed = true;
@@ -54,13 +59,15 @@ final class JobThreads {
                 }
             }
         }
-        if (others.stream().anyMatch(Thread::isAlive)) {
-            StoreHost.LOG.log(
-                    System.Logger.Level.WARNING,
-                    name + " closes although a job still runs, so its successor will run beside it");
+        final boolean haveStopped = others.stream().noneMatch(Thread::isAlive);
+        if (!haveStopped) {
+            Store.LOG.log(
+                    Level.WARNING,
+                    name + " closes although a job still runs. Its successor starts when the lease has expired");
         }
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
+        return haveStopped;
     }
 }

@@ -2,6 +2,7 @@ package org.gatun.coordination;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,16 +32,21 @@ public final class LeaderElection {
     private static final Duration INTERRUPT_INTERVAL = Duration.ofSeconds(1);
 
     private final DistributedLock lock;
-    private final JobThreads jobs;
+    private final StoreClient client;
 
-    LeaderElection(final DistributedLock lock, final JobThreads jobs) {
+    LeaderElection(final DistributedLock lock, final StoreClient client) {
         this.lock = lock;
-        this.jobs = jobs;
+        this.client = client;
     }
 
     /** Waits until this process is the leader. Closing the grant resigns. */
     public LockGrant campaign() throws InterruptedException {
-        return lock.acquire();
+        final LockGrant grant = lock.acquire();
+        Store.log(
+                Level.INFO,
+                client.name,
+                "this process has won " + DistributedLock.nameOf(grant.key) + ": token=" + grant.fencingToken());
+        return grant;
     }
 
     /** Returns the leader, if there is one. */
@@ -62,7 +68,7 @@ public final class LeaderElection {
         while (true) {
             try (LockGrant grant = campaign()) {
                 final Throwable failure = lead(job, grant);
-                jobs.checkOpen();
+                client.jobs.checkOpen();
                 if (grant.isHeld()) {
                     if (failure != null) {
                         throw new ExecutionException(failure);
@@ -71,16 +77,24 @@ public final class LeaderElection {
                 }
                 if (failure != null
                         && !(failure instanceof InterruptedException || failure instanceof GatunException)) {
-                    StoreHost.LOG.log(Level.WARNING, "a job has failed after the loss of its leadership", failure);
+                    Store.LOG.log(Level.WARNING, "a job has failed after the loss of its leadership", failure);
                 }
             }
         }
     }
 
+    /**
+     * Runs a job like {@link #run}, but in the background and until the result is closed. If the job returns or throws, this
+     * process resigns, and campaigns again after a second. A failure is logged. The threads are daemons.
+     */
+    public Candidacy start(final Job job) {
+        return new Candidacy(client, this, Objects.requireNonNull(job));
+    }
+
     /** Returns what the job has thrown, or {@code null}. */
     private @Nullable Throwable lead(final Job job, final LockGrant grant) throws InterruptedException {
         final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-        final Thread thread = jobs.start(() -> {
+        final Thread thread = client.jobs.start(() -> {
             try {
                 job.run(grant);
             } catch (final Throwable e) {
@@ -97,7 +111,7 @@ public final class LeaderElection {
                 if (!thread.join(INTERRUPT_INTERVAL) && isLost) {
                     thread.interrupt();
                     if (repeats++ == 0) {
-                        StoreHost.LOG.log(Level.WARNING, "a job has lost its leadership, but ignores its interrupt");
+                        Store.LOG.log(Level.WARNING, "a job has lost its leadership, but ignores its interrupt");
                     }
                 }
             } catch (final InterruptedException e) {

@@ -1,16 +1,74 @@
 package org.gatun.coordination;
 
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.gatun.coordination.Request.Op;
 
 /**
- * The keys with one prefix at one moment. Immutable.
- *
- * @param entries the entries, sorted by key
- * @param revision the store's revision at that moment, after which a {@linkplain Store#watch watch} continues
+ * The keys with one prefix at one revision, sorted. It holds only the first page, of about 256 KiB. An iteration fetches the
+ * others one by one, and so blocks and fails like the calls of the {@link Store}. It throws {@link
+ * RevisionUnavailableException} once 16 MiB of entries have been replaced since that revision. Thread-safe, but its iterators
+ * are not.
  */
-public record Listing(List<Entry> entries, long revision) {
-    /** Creates a listing with a copy of the list. */
-    public Listing {
-        entries = List.copyOf(entries);
+public final class Listing implements Iterable<Entry> {
+    final Reply firstPage;
+
+    private final Store store;
+    private final String prefix;
+
+    Listing(final Store store, final String prefix) {
+        this.store = store;
+        this.prefix = prefix;
+        firstPage = store.call(new Request(Op.LIST, prefix, Request.ANY));
+    }
+
+    /** Returns the store's revision, after which a {@linkplain Store#watch watch} continues. */
+    public long revision() {
+        return firstPage.number();
+    }
+
+    Reply pageAfter(final Reply page) {
+        return store.call(new Request(
+                Op.LIST, prefix, revision(), page.entries().getLast().key(), Wire.EMPTY));
+    }
+
+    @Override
+    public Iterator<Entry> iterator() {
+        return new Iterator<>() {
+            private Reply page = firstPage;
+            private int index;
+
+            @Override
+            public boolean hasNext() {
+                if (index == page.entries().size() && page.hasMore()) {
+                    page = pageAfter(page);
+                    index = 0;
+                }
+                return index < page.entries().size();
+            }
+
+            @Override
+            public Entry next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                return page.entries().get(index++);
+            }
+        };
+    }
+
+    /** Returns the entries as a stream, which fetches pages as it needs them. */
+    public Stream<Entry> stream() {
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(iterator(), Spliterator.ORDERED), false);
+    }
+
+    /** Fetches all entries into an immutable list, for which the heap must have room. */
+    public List<Entry> entries() {
+        return stream().toList();
     }
 }

@@ -1,6 +1,10 @@
 package org.gatun.coordination;
 
+import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.gatun.ipc.api.CsError;
 
 /**
  * One acquisition of a {@link DistributedLock}. It is lost whenever a {@link StoreSession} of this process would end, and
@@ -16,6 +20,7 @@ public final class LockGrant implements AutoCloseable {
     private final Store store;
     private final StoreSession session;
     private final long fencingToken;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
     LockGrant(final Store store, final StoreSession session, final String key, final long fencingToken) {
         this.store = store;
@@ -23,10 +28,19 @@ public final class LockGrant implements AutoCloseable {
         this.key = key;
         this.fencingToken = fencingToken;
         released = session.bind(new CompletableFuture<>());
+        released.whenComplete((value, loss) -> {
+            if (loss != null && Store.unwrap(loss).error() != CsError.BAD_HANDLE) {
+                Store.log(
+                        Level.WARNING,
+                        store.client.name,
+                        "this process has lost " + DistributedLock.nameOf(key) + " with the token " + fencingToken
+                                + ": " + Reply.descriptionOf(Store.unwrap(loss)));
+            }
+        });
     }
 
     /**
-     * Returns a positive number that is greater than that of every earlier grant of this lock. That also holds after the
+     * Returns a positive number below 2^53 that is greater than that of every earlier grant of this lock. That also holds after the
      * store has lost its state; see {@link org.gatun.StateMachine#apply}. To fence the store's own keys, use {@link
      * Store#whileHeld}.
      */
@@ -34,14 +48,17 @@ public final class LockGrant implements AutoCloseable {
         return fencingToken;
     }
 
-    /** Returns whether the grant is neither released nor lost, as far as this process knows. */
+    /**
+     * Returns whether the grant is neither released nor lost. For one lock, that is never true in two processes at once,
+     * provided that {@link System#nanoTime} keeps counting in both. It may not while a host or a virtual machine is suspended.
+     */
     public boolean isHeld() {
         return !released.isDone() && session.isOpen();
     }
 
     /**
-     * Returns a new future that completes, on a virtual thread, when another process may receive the lock although this
-     * one has not released it. It is cancelled at the release.
+     * Returns a new future that completes, on a virtual thread, when the lock is lost. Unless this process was paused, it then has
+     * a quarter of the lease to stop before another can receive the lock. The future is cancelled at the release.
      */
     public CompletableFuture<Void> whenLost() {
         final CompletableFuture<Void> lost = new CompletableFuture<>();
@@ -52,12 +69,15 @@ public final class LockGrant implements AutoCloseable {
 
     /**
      * Releases the lock. Waits for the commit for up to five seconds, or the store's timeout if that is shorter; the release
-     * continues after that, and after an interrupt. Idempotent, and never throws.
+     * continues after that, and after an interrupt. Closing a lost grant does not wait, and lets the lock pass on before the
+     * lease has expired. Idempotent, and never throws.
      */
     @Override
     public void close() {
-        if (released.complete(true)) {
-            store.awaitQuietly(session.remove(key));
+        if (isClosed.compareAndSet(false, true)) {
+            session.endIfLapsed();
+            final boolean wasHeld = released.complete(true);
+            Store.awaitRelease(store.client.remove(key), wasHeld ? store.timeout : Duration.ZERO);
         }
     }
 }

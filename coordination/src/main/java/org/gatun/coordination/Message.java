@@ -3,50 +3,64 @@ package org.gatun.coordination;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.List;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import org.gatun.ReplicaStatus.Phase;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A message in the group that all processes of a store join. It begins with {@link #MAGIC} and a byte for its kind.
- *
- * <p>A host offers a new random <i>connection</i> at each view. Each process of its node then sends all its pending calls
- * in order, and the host ignores calls on other connections. So a lost message never leaves a gap among the calls.
- */
+/** A message between the mailboxes of a store's clients and servers. It begins with {@link #MAGIC} and a byte for its kind. */
 sealed interface Message {
     /** "STO" and the version. */
-    int MAGIC = 0x53544f01;
+    int MAGIC = 0x53544f02;
 
-    /** A host is ready for calls. */
-    record Offer(long connection) implements Message {}
+    /** The sender is a server. It sends this to all members at each view. */
+    record Announce() implements Message {}
 
-    /** A process has a call for its node's host. */
-    record Forward(long connection, Call call) implements Message {}
+    /** A client looks for a server. It gets a {@link Report} at once, and an {@link Offer} if the server works. */
+    record Probe() implements Message {}
 
-    /** A process no longer needs the reply to a call. */
-    record Cancel(long client, long number) implements Message {}
+    /** A server describes itself. */
+    record Report(StoreAdmin.Server server) implements Message {}
 
-    /** A host has the reply to a call. */
-    record Response(long client, long number, Reply reply) implements Message {}
+    /** A server has completed a linearizable read since a probe, or has learnt that the state is lost. */
+    record Offer(Position position, long stallBoundNs) implements Message {}
 
-    /** A host names the voters, and the sessions whose processes are not in its view. */
-    record Census(List<Integer> voters, List<String> suspects) implements Message {}
+    /**
+     * A part of a {@link Call} or a {@link Response}, or only credit; see {@link Channel}.
+     *
+     * @param sent the bytes that the sender has sent on the channel before
+     * @param received the bytes that it has received
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
+    record Frame(long channel, long sent, long received, boolean isLast, byte[] bytes) implements Message {}
 
-    default void write(final DataOutputStream out) throws IOException {
+    /** The sender has closed a channel. */
+    record Reset(long channel) implements Message {}
+
+    default byte[] encode() {
+        return Wire.encode(this, Message::write);
+    }
+
+    private void write(final DataOutputStream out) throws IOException {
         switch (this) {
-            case Offer offer -> writeHeader(out, 1, offer.connection);
-            case Forward forward -> {
-                writeHeader(out, 2, forward.connection);
-                forward.call.write(out);
+            case Announce _ -> writeHeader(out, 1);
+            case Probe _ -> writeHeader(out, 2);
+            case Report(StoreAdmin.Server server) -> {
+                writeHeader(out, 3);
+                out.writeInt(server.nodeId());
+                out.writeUTF(server.phase().name());
+                out.writeUTF(Wire.truncate(server.description()));
+                Wire.writeNodes(server.voters(), out);
+                out.writeLong(server.lease().toMillis());
             }
-            case Cancel cancel -> writeHeader(out, 3, cancel.client, cancel.number);
-            case Response response -> {
-                writeHeader(out, 4, response.client, response.number);
-                response.reply.write(out);
+            case Offer offer -> writeHeader(out, 4, offer.position.state(), offer.position.index(), offer.stallBoundNs);
+            case Frame frame -> {
+                writeHeader(out, 5, frame.channel, frame.sent, frame.received);
+                out.writeBoolean(frame.isLast);
+                out.write(frame.bytes);
             }
-            case Census census -> {
-                writeHeader(out, 5);
-                Wire.writeList(out, census.voters, (node, data) -> data.writeInt(node));
-                Wire.writeList(out, census.suspects, (key, data) -> data.writeUTF(key));
-            }
+            case Reset reset -> writeHeader(out, 6, reset.channel);
         }
     }
 
@@ -59,14 +73,35 @@ sealed interface Message {
         }
     }
 
-    static Message read(final DataInputStream in) throws IOException {
+    /** Returns {@code null} for a message of another program or a later release, which must not stop this process. */
+    static @Nullable Message decode(final ByteBuffer bytes) {
+        try {
+            return Wire.decode(bytes, Message::read);
+        } catch (final UncheckedIOException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private static Message read(final DataInputStream in) throws IOException {
         return switch (in.readInt() == MAGIC ? in.readByte() : 0) {
-            case 1 -> new Offer(in.readLong());
-            case 2 -> new Forward(in.readLong(), Call.read(in));
-            case 3 -> new Cancel(in.readLong(), in.readLong());
-            case 4 -> new Response(in.readLong(), in.readLong(), Reply.read(in));
+            case 1 -> new Announce();
+            case 2 -> new Probe();
+            case 3 ->
+                new Report(new StoreAdmin.Server(
+                        in.readInt(),
+                        Phase.valueOf(in.readUTF()),
+                        in.readUTF(),
+                        Wire.readNodes(in),
+                        Duration.ofMillis(in.readLong())));
+            case 4 -> new Offer(Position.read(in), in.readLong());
             case 5 ->
-                new Census(Wire.readList(in, DataInputStream::readInt), Wire.readList(in, data -> data.readUTF()));
+                new Frame(
+                        in.readLong(),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readBoolean(),
+                        Wire.readBytes(in, in.available()));
+            case 6 -> new Reset(in.readLong());
             default -> throw new IOException("unknown kind of message");
         };
     }

@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.NavigableMap;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -11,7 +12,7 @@ import org.gatun.coordination.Reply.Status;
 
 /**
  * Applies the writes of each client at most once, and in the order of their numbers. A replica does the same for its own
- * commands, but a client outlives the replica that serves it. This is part of the replicated state. Not thread-safe.
+ * commands, but a client may send a write to several servers. This is part of the replicated state. Not thread-safe.
  */
 final class ReplyCache {
     /** The number of clients that are tracked. Each that has exited leaves its last replies. */
@@ -19,42 +20,49 @@ final class ReplyCache {
     /** Beyond this many replies, the least recently active clients keep only their last. */
     private static final int MAX_REPLIES = 100_000;
 
-    /** The replies by client and number, the least recently active client first. A client's last reply is kept. */
-    private final SequencedMap<Long, TreeMap<Long, Reply>> clients = new LinkedHashMap<>();
+    /**
+     * The replies to one client by number, of which the last is always kept.
+     *
+     * @param index the log index of its last write
+     */
+    private record Client(long index, NavigableMap<Long, Reply> replies) {}
+
+    /** The least recently active client first. */
+    private final SequencedMap<Long, Client> clients = new LinkedHashMap<>();
+
+    /** The last write of any forgotten client. A call from before that may be a copy, as from a server that was paused. */
+    private long forgottenIndex;
 
     private int size;
 
-    Reply apply(final Call call, final Supplier<Reply> write) {
-        final TreeMap<Long, Reply> replies = clients.computeIfAbsent(call.client(), id -> new TreeMap<>());
-        if (!replies.isEmpty() && call.number() <= replies.lastKey()) {
-            // The reply is missing around a recovery, which ends the sessions too. The waiter for a lock then queues
-            // again.
-            final Status status =
-                    call.request().key().startsWith(StoreMachine.RESERVED) ? Status.SESSION_ENDED : Status.FAILED;
+    Reply apply(final long index, final Call call, final Supplier<Reply> write) {
+        final Client known = clients.get(call.client());
+        final NavigableMap<Long, Reply> replies = known == null ? new TreeMap<>() : known.replies;
+        if (known == null ? call.seen().index() < forgottenIndex : call.number() <= replies.lastKey()) {
             return replies.getOrDefault(
                     call.number(),
-                    Reply.failure(
-                            status,
-                            "a later write of this process has been applied, so the outcome of this one is unknown"));
+                    Reply.failure(Status.FAILED, "the write was delayed for so long that its outcome is unknown"));
         }
         dropBefore(replies, call.firstPending());
         final Reply reply = write.get();
         replies.put(call.number(), reply);
         size++;
-        clients.putLast(call.client(), replies);
+        clients.putLast(call.client(), new Client(index, replies));
         if (clients.size() > MAX_CLIENTS) {
-            size -= clients.pollFirstEntry().getValue().size();
+            final Client forgotten = clients.pollFirstEntry().getValue();
+            size -= forgotten.replies.size();
+            forgottenIndex = forgotten.index;
         }
         if (size > MAX_REPLIES) {
             // Down to half, so that this is rare.
-            for (final TreeMap<Long, Reply> oldest : clients.values()) {
-                dropBefore(oldest, size > MAX_REPLIES / 2 ? oldest.lastKey() : 0);
+            for (final Client oldest : clients.values()) {
+                dropBefore(oldest.replies, size > MAX_REPLIES / 2 ? oldest.replies.lastKey() : 0);
             }
         }
         return reply;
     }
 
-    private void dropBefore(final TreeMap<Long, Reply> replies, final long number) {
+    private void dropBefore(final NavigableMap<Long, Reply> replies, final long number) {
         while (!replies.isEmpty() && replies.firstKey() < number) {
             replies.pollFirstEntry();
             size--;
@@ -62,9 +70,11 @@ final class ReplyCache {
     }
 
     void write(final DataOutputStream out) throws IOException {
+        out.writeLong(forgottenIndex);
         Wire.writeList(out, clients.entrySet(), (client, data) -> {
             data.writeLong(client.getKey());
-            Wire.writeList(data, client.getValue().entrySet(), (reply, same) -> {
+            data.writeLong(client.getValue().index);
+            Wire.writeList(data, client.getValue().replies.entrySet(), (reply, same) -> {
                 same.writeLong(reply.getKey());
                 reply.getValue().write(same);
             });
@@ -73,9 +83,10 @@ final class ReplyCache {
 
     static ReplyCache read(final DataInputStream in) throws IOException {
         final ReplyCache cache = new ReplyCache();
+        cache.forgottenIndex = in.readLong();
         for (int i = in.readInt(); i > 0; i--) {
             final TreeMap<Long, Reply> replies = new TreeMap<>();
-            cache.clients.put(in.readLong(), replies);
+            cache.clients.put(in.readLong(), new Client(in.readLong(), replies));
             for (int j = in.readInt(); j > 0; j--) {
                 replies.put(in.readLong(), Reply.read(in));
                 cache.size++;

@@ -3,40 +3,88 @@ package org.gatun.coordination;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Set;
 
 /**
- * An operation on a store.
+ * An operation on a store. {@link Op} says where a field has another meaning.
  *
  * @param key a key or a prefix
- * @param argument the revision that the key must have, 0 if it must be absent, or {@link #ANY}; but see {@link Op}
+ * @param argument the revision that the key must have, 0 if it must be absent, or {@link #ANY}
  * @param session the key of the session that is to own the key, or the empty string
  * @param guard a key without which a write fails, or the empty string
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
 record Request(Op op, String key, long argument, String session, byte[] value, String guard) {
     static final long ANY = -1;
+    static final Request PING = new Request(Op.PING, "", 0);
+
+    /** How an operation is executed. */
+    enum Kind {
+        /** A command that takes effect at most once, in the order of its client's writes. */
+        WRITE,
+        /** A command that is harmless when it is repeated or late, and may therefore overtake waiting writes. */
+        URGENT,
+        /** A linearizable read. */
+        READ,
+        /** A read whose reply waits for a change. */
+        WAIT,
+        /** An operation of one server, which may take long. */
+        ADMIN
+    }
 
     /** The operations. Their ordinals are stored and sent. */
     enum Op {
-        PUT,
-        DELETE,
+        PUT(Kind.WRITE),
+        DELETE(Kind.WRITE),
         /** Adds the argument to a decimal value. */
-        ADD,
-        GET,
-        LIST,
-        /** Waits for changes under a prefix after the revision in the argument. */
-        WATCH,
-        /** Waits until the key is gone. Returns what then precedes the key in {@code session}, or fails without that. */
-        AWAIT,
+        ADD(Kind.WRITE),
+        /** Applies all puts and deletions in the value, or none. */
+        TRANSACTION(Kind.WRITE),
         /** Creates a key in the queue of a lock, and returns the one that precedes it. */
-        ENQUEUE;
+        ENQUEUE(Kind.WRITE),
+        /** Creates a session, and returns its lease in milliseconds. The server supplies that as the argument. */
+        OPEN(Kind.WRITE),
+        /** Makes all further renewals of a session fail. */
+        REVOKE(Kind.WRITE),
+        /** Deletes the sessions with a prefix, because their client closes. */
+        RELEASE(Kind.WRITE),
+        /** Restarts the lease of a session, like {@link #OPEN}. */
+        RENEW(Kind.URGENT),
+        /** Deletes a session, unless it has been renewed after the index in the argument. */
+        EXPIRE(Kind.URGENT),
+        /** Deletes the sessions with a prefix, because their process has exited. */
+        EXIT(Kind.URGENT),
+        /** Sets the quota of the node in the key, and forgets those of nodes that the value does not list. */
+        SET_QUOTA(Kind.URGENT),
+        GET(Kind.READ),
+        /** Returns the page after the key in {@code session}, at the revision in the argument or at {@link #ANY}. */
+        LIST(Kind.READ),
+        /** Returns a page of the changes after the revision in the argument, which may be empty. */
+        CHANGES(Kind.READ),
+        /** Returns a revision up to which the connection's earlier watches have no change, unless they have a reply. */
+        PING(Kind.READ),
+        /** Returns the size and the quota, as the revisions of two entries. */
+        USAGE(Kind.READ),
+        /** Like {@link #CHANGES}, but waits for one. */
+        WATCH(Kind.WAIT),
+        /** Waits until the key is gone. Returns what then precedes the key in {@code session}, or fails without that. */
+        AWAIT(Kind.WAIT),
+        /** Withdraws the call with the same number. It has no reply. */
+        CANCEL(Kind.ADMIN),
+        CREATE(Kind.ADMIN),
+        RECOVER(Kind.ADMIN),
+        /** Adds the value to the backup that is to be restored, at the offset in the argument. */
+        UPLOAD(Kind.ADMIN),
+        /** Restores the uploaded backup, whose length is the argument. */
+        RESTORE(Kind.ADMIN),
+        /** Makes the nodes in the value the voters. */
+        CHANGE_VOTERS(Kind.ADMIN);
 
-        boolean isWrite() {
-            return this == PUT || this == DELETE || this == ADD || this == ENQUEUE;
-        }
+        final Kind kind;
 
-        boolean waitsForAChange() {
-            return this == WATCH || this == AWAIT;
+        Op(final Kind kind) {
+            this.kind = kind;
         }
     }
 
@@ -48,8 +96,24 @@ record Request(Op op, String key, long argument, String session, byte[] value, S
         this(op, key, argument, session, value, "");
     }
 
+    static Request ofNodes(final Op op, final String key, final long argument, final Set<Integer> nodes) {
+        return new Request(op, key, argument, "", Wire.encode(nodes, Wire::writeNodes));
+    }
+
+    Set<Integer> nodes() {
+        return Wire.decode(ByteBuffer.wrap(value), Wire::readNodes);
+    }
+
+    Kind kind() {
+        return op.kind;
+    }
+
     Request guardedBy(final String required) {
         return new Request(op, key, argument, session, value, required);
+    }
+
+    Request withArgument(final long other) {
+        return new Request(op, key, other, session, value, guard);
     }
 
     @SuppressWarnings("EnumOrdinal") // The ordinal is the documented encoding.

@@ -1,24 +1,25 @@
 package org.gatun.coordination;
 
+import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
-import org.gatun.Replica;
-import org.gatun.ReplicaOptions;
 import org.gatun.StateLostException;
 import org.gatun.coordination.Request.Op;
 import org.gatun.ipc.api.CsError;
-import org.jspecify.annotations.Nullable;
+import org.gatun.spi.Mailbox;
 
 /**
  * A replicated key-value store, with locks, elections, maps and counters on top of it.
@@ -33,99 +34,75 @@ import org.jspecify.annotations.Nullable;
  * earlier ones. A key or a name has 1 to 4,096 characters and no NUL; any other causes an {@link
  * IllegalArgumentException}.
  *
- * <p>Up to 127 processes of the cluster may open a store, each once. The oldest on a node runs the node's {@link Replica} and serves
- * the others. When it exits, the next takes over, and pending calls still take effect exactly once. All of them therefore
- * need the same options.
+ * <p>This is only a client, which keeps no data. The {@linkplain StoreServer servers} do, so clients may come and go freely. It uses
+ * the server of its node, or another if that is absent or silent. Pending calls then still take effect exactly once.
  *
- * <p>Calls block until every voter has once opened the store, and later while no majority of them is reachable. They
+ * <p>Calls block while no majority of the servers is reachable. They
  * throw {@link GatunException} with TIMEOUT after the {@linkplain #withTimeout timeout}, INTERRUPT if interrupted, and
- * BAD_HANDLE once the store is closed. A write may then have taken effect, or do so later. If the replica of this process
- * fails, the store closes, and calls throw the cause. They throw {@link StateLostException} if a majority of the voters
- * have lost their directories.
+ * BAD_HANDLE once the store is closed. A write may then have taken effect, or do so later. One that would exceed the {@linkplain
+ * StoreServer.Options#withQuota quota} throws NO_SPACE, and changes nothing.
  *
- * <p>The store needs the event thread of its connection: the connection must not be polled by the caller, a listener must
- * not call blocking methods, and a slow listener delays the notice that a lock is lost. Thread-safe.
+ * <p>Calls throw {@link StateLostException} while the store is not created, or a majority of its servers have lost their
+ * directories. If it is then recovered, restored or created again, a client that has used it before throws that for good.
+ *
+ * <p>The client has its own threads, which no listener can delay. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
 public final class Store implements AutoCloseable {
     /** Runs the application's dependent actions, which may block. */
     static final Executor CALLBACKS = Thread::startVirtualThread;
 
+    static final System.Logger LOG = System.getLogger(Store.class.getName());
     static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
     private static final int MAX_KEY_LENGTH = 4096;
+    private static final int MAX_TRANSACTION_BYTES = 2 * 1024 * 1024;
     private static final Duration MAX_CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     final StoreClient client;
 
-    /** The session that all locks of this process share. */
-    private final AtomicReference<@Nullable StoreSession> lockSession;
-
-    private final Duration timeout;
+    final Duration timeout;
     /** See {@link Request#guard}. */
     private final String guard;
 
-    private Store(
-            final StoreClient client,
-            final AtomicReference<@Nullable StoreSession> lockSession,
-            final Duration timeout,
-            final String guard) {
+    private Store(final StoreClient client, final Duration timeout, final String guard) {
         this.client = client;
-        this.lockSession = lockSession;
         this.timeout = timeout;
         this.guard = guard;
     }
 
-    /** Opens a store in memory, with a majority of the configured nodes as its quorum; see {@link #open(Gatun, String, ReplicaOptions)}. */
-    public static Store open(final Gatun gatun, final String name) {
-        return open(gatun, name, ReplicaOptions.defaults());
-    }
-
     /**
-     * Opens a store, which is created once every configured node has opened it and none has a state. Waits only for the
-     * transfer of a state that is reachable.
-     *
-     * <p>With a {@linkplain ReplicaOptions#withPolicy policy}, this method acts like {@link #openExisting}, because a node
-     * that has not responded could hold the state.
-     *
-     * <p>With a {@linkplain ReplicaOptions#withDirectory directory}, every write that has returned survives a restart of
-     * all nodes. Without one, the store is volatile: if a majority of its replicas exit together, it continues from the
-     * most recent copy that is left, or else empty, once every configured node runs it again.
+     * Opens a client of a store. It waits for the engine, but not for a server. Closing the connection closes it too.
      *
      * @param name the store's name, at most 114 bytes in UTF-8; its group is named {@code store.} followed by this name
-     * @throws GatunException EXIST if this process has the store open; NO_RESOURCES if too many others have; see also {@link Gatun#replicate(String,
-     *     org.gatun.StateMachine, ReplicaOptions)}
+     * @throws GatunException NOT_SUPPORTED if this node runs C corosync; see also {@link Gatun#join}
      */
-    public static Store open(final Gatun gatun, final String name, final ReplicaOptions options) {
-        return start(gatun, name, options, options.policy().isEmpty());
-    }
-
-    /**
-     * Opens a store like {@link #open(Gatun, String, ReplicaOptions)}, but never creates or continues a missing state.
-     * Calls then throw {@link StateLostException} until the application has chosen through {@link #replica}, for example
-     * to restore a backup. All processes must then use this method, or another creates the state first.
-     */
-    public static Store openExisting(final Gatun gatun, final String name, final ReplicaOptions options) {
-        return start(gatun, name, options, false);
-    }
-
-    private static Store start(
-            final Gatun gatun, final String name, final ReplicaOptions options, final boolean mayRecover) {
-        final String group = "store." + checkKey(name);
-        final StoreClient client = new StoreClient(
-                gatun,
-                group,
-                options.stallBound(),
-                onReady -> new StoreHost(gatun, group, options, mayRecover, onReady));
-        final Store store = new Store(client, new AtomicReference<>(), FOREVER, "");
+    public static Store open(final Gatun gatun, final String name) {
+        final StoreClient client = new StoreClient(name);
         try {
-            gatun.join(group, client);
-            store.await(client.started);
-            return store;
+            join(gatun, name, client);
+            return new Store(client, FOREVER, "");
         } catch (final RuntimeException | Error e) {
-            client.close();
+            client.onClose();
             throw e;
         }
+    }
+
+    static String groupOf(final String name) {
+        return "store." + checkKey(name);
+    }
+
+    static void join(final Gatun gatun, final String name, final Mailbox.Listener listener) {
+        if (!(gatun instanceof final Mailbox.Provider provider)) {
+            throw new IllegalArgumentException(
+                    "not a connection of this library: " + gatun.getClass().getName());
+        }
+        provider.openMailbox(groupOf(name), listener);
+    }
+
+    /** Logs on another thread, because an appender may block. */
+    static void log(final Level level, final String name, final String message) {
+        CALLBACKS.execute(() -> LOG.log(level, "store " + name + ": " + message));
     }
 
     static String checkKey(final String key) {
@@ -145,7 +122,7 @@ public final class Store implements AutoCloseable {
      * is none. It does not limit the wait for a lock. Closing either closes both.
      */
     public Store withTimeout(final Duration callTimeout) {
-        return new Store(client, lockSession, Objects.requireNonNull(callTimeout), guard);
+        return new Store(client, Objects.requireNonNull(callTimeout), guard);
     }
 
     /**
@@ -156,7 +133,7 @@ public final class Store implements AutoCloseable {
      * @param grant a lock or a leadership in this store. It replaces any that this view has
      */
     public Store whileHeld(final LockGrant grant) {
-        return new Store(client, lockSession, timeout, grant.key);
+        return new Store(client, timeout, grant.key);
     }
 
     /** Returns the entry of a key, if it exists. */
@@ -175,8 +152,7 @@ public final class Store implements AutoCloseable {
 
     /** Returns the keys that begin with a prefix, which may be empty. */
     public Listing list(final String prefix) {
-        final Reply reply = call(new Request(Op.LIST, checkPrefix(prefix), 0));
-        return new Listing(reply.entries(), reply.number());
+        return new Listing(this, checkPrefix(prefix));
     }
 
     /** Creates or replaces a key like {@link Write#put}, and returns the revision. */
@@ -200,7 +176,32 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Applies a write like {@link #write} without blocking. A write never takes effect after one that this process has
+     * Applies several writes atomically, with one revision. If the condition of any is false, none takes effect.
+     *
+     * @return the revision, or 0 if nothing has changed
+     * @throws IllegalArgumentException if two writes have the same key, or all together exceed 2 MiB
+     * @throws SessionEndedException see {@link #write}
+     */
+    public long writeAll(final List<Write> writes) {
+        final Set<String> keys = new HashSet<>();
+        long bytes = 0;
+        for (final Write write : writes) {
+            final Request request = write.request;
+            if (!keys.add(request.key())) {
+                throw new IllegalArgumentException("two writes have the key " + request.key());
+            }
+            bytes += new Entry(request.key(), 0, request.session(), request.value(), false).footprint();
+        }
+        if (bytes > MAX_TRANSACTION_BYTES) {
+            throw new IllegalArgumentException("the writes exceed 2 MiB, as the quota counts them: bytes=" + bytes);
+        }
+        final byte[] encoded =
+                Wire.encode(writes, (all, out) -> Wire.writeList(out, all, (write, data) -> write.request.write(data)));
+        return call(new Request(Op.TRANSACTION, "", 0, "", encoded)).number();
+    }
+
+    /**
+     * Applies a write like {@link #write} without blocking. A write never takes effect after one that this client has
      * begun later. The caller must limit the number of pending writes.
      *
      * @return a future that completes on a virtual thread. After its cancellation the write may still take effect
@@ -210,8 +211,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Returns the changes of the keys with a prefix, from a revision on. The store keeps the last 16 MiB of changes, each
-     * counted as its key, its value and 128 bytes. Does not block.
+     * Returns the changes of the keys with a prefix, from a revision on. The store keeps the last 16 MiB of changes,
+     * counted as for its quota. Does not block.
      *
      * @param afterRevision the last revision that the caller has seen, in a {@link Listing} or a watch, or one less than
      *     that of the first change that it wants
@@ -223,27 +224,18 @@ public final class Store implements AutoCloseable {
     /** Opens a session, to which keys can belong. */
     public StoreSession openSession() {
         while (true) {
-            final StoreSession session = new StoreSession(this);
+            final StoreSession session = new StoreSession(client, timeout);
             try {
                 await(session.opened);
+                session.checkOpen();
                 return session;
             } catch (final SessionEndedException e) {
-                // The view has changed meanwhile.
+                // The reply took longer than the lease.
+                session.close();
             } catch (final RuntimeException e) {
                 session.end(unwrap(e));
                 throw e;
             }
-        }
-    }
-
-    StoreSession lockSession() {
-        synchronized (lockSession) {
-            StoreSession session = lockSession.get();
-            if (session == null || !session.isOpen()) {
-                session = new StoreSession(this);
-                lockSession.set(session);
-            }
-            return session;
         }
     }
 
@@ -254,7 +246,7 @@ public final class Store implements AutoCloseable {
 
     /** Returns the election with a name. */
     public LeaderElection election(final String name) {
-        return new LeaderElection(new DistributedLock(this, "election/" + checkKey(name)), client.jobs);
+        return new LeaderElection(new DistributedLock(this, "election/" + checkKey(name)), client);
     }
 
     /**
@@ -274,31 +266,22 @@ public final class Store implements AutoCloseable {
         return new DistributedCounter(this, checkKey(key));
     }
 
-    /**
-     * Returns this node's replica if this process runs it, for its status, backups, recovery and changes of the voters.
-     * Do not submit commands to it.
-     */
-    public Optional<Replica> replica() {
-        return client.replica();
+    /** Returns the operations of an operator, with the timeout of this view. */
+    public StoreAdmin admin() {
+        return new StoreAdmin(this);
     }
 
     /**
-     * Interrupts the {@linkplain LeaderElection#run jobs} of this process, and waits up to ten seconds for them, even
-     * after an interrupt. Then ends its sessions and locks, and stops its replica. Idempotent.
+     * Interrupts the {@linkplain LeaderElection#run jobs} of this client, and waits up to ten seconds for them, even
+     * after an interrupt. Then releases its sessions and locks. If no server responds within two stall bounds, they
+     * expire with their lease. Idempotent.
      */
     @Override
     public void close() {
-        client.jobs.close();
-        // An interrupt would end the wait for the replica, whose directory would then still be in use.
-        final boolean isInterrupted = Thread.interrupted();
-        client.close();
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        client.onClose();
     }
 
     Reply call(final Request request) {
-        client.checkMayBlock();
         return await(client.call(request.guardedBy(guard)));
     }
 
@@ -327,14 +310,14 @@ public final class Store implements AutoCloseable {
             throw timedOut();
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new GatunException("interrupted while waiting for " + client.name, CsError.INTERRUPT, e);
+            throw new GatunException("interrupted while waiting for store " + client.name, CsError.INTERRUPT, e);
         } finally {
             future.cancel(false);
         }
     }
 
-    <T> T await(final CompletableFuture<T> future, final long timeoutNs) throws InterruptedException, TimeoutException {
-        client.checkMayBlock();
+    static <T> T await(final CompletableFuture<T> future, final long timeoutNs)
+            throws InterruptedException, TimeoutException {
         try {
             return future.get(timeoutNs, TimeUnit.NANOSECONDS);
         } catch (final ExecutionException e) {
@@ -342,23 +325,23 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Waits briefly for a deletion that continues in any case. Returns at once on a thread that must not block. */
-    void awaitQuietly(final CompletableFuture<Boolean> removed) {
+    /** Waits briefly for a deletion that continues in any case. */
+    static void awaitRelease(final CompletableFuture<?> removed, final Duration timeout) {
         awaitQuietly(removed, Math.min(TimeUnit.NANOSECONDS.convert(timeout), MAX_CLOSE_TIMEOUT.toNanos()));
     }
 
-    void awaitQuietly(final CompletableFuture<Boolean> removed, final long timeoutNs) {
+    static void awaitQuietly(final CompletableFuture<?> removed, final long timeoutNs) {
         try {
             await(removed, timeoutNs);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (final TimeoutException | GatunException | IllegalStateException e) {
+        } catch (final TimeoutException | GatunException e) {
             // The caller has given up the key, and has no use for a failure.
         }
     }
 
     GatunException timedOut() {
-        return new GatunException(client.name + ": " + client.describeDelay(), CsError.TIMEOUT);
+        return new GatunException("store " + client.name + ": " + client.describeDelay(), CsError.TIMEOUT);
     }
 
     static GatunException unwrap(final Throwable failure) {

@@ -1,447 +1,345 @@
 package org.gatun.coordination;
 
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import org.gatun.Gatun;
 import org.gatun.GatunException;
-import org.gatun.Group;
-import org.gatun.GroupListener;
 import org.gatun.Member;
-import org.gatun.Replica;
+import org.gatun.StateLostException;
 import org.gatun.View;
-import org.gatun.coordination.Reply.Status;
+import org.gatun.coordination.PendingCalls.Pending;
+import org.gatun.coordination.Request.Kind;
 import org.gatun.coordination.Request.Op;
 import org.gatun.ipc.api.CsError;
+import org.gatun.spi.Mailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process's access to a store. All such processes join one group. On each node the oldest is the {@linkplain
- * StoreHost host}, and the others send it their calls as {@linkplain Message messages}. Thread-safe: the fields that are
- * neither volatile nor concurrent are confined to the worker.
+ * Sends the calls of a {@link Store} to one server at a time, and repeats them when it changes the server. Thread-safe: its
+ * monitor guards the fields that are not final, and no future is completed while it is held.
  */
-// The dependent actions do not throw, and futures are compared by identity.
-@SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
-final class StoreClient implements GroupListener {
-    private static final Duration TICK = Duration.ofMillis(100);
-    /** The ticks after which a call that has no reply is logged. That is longer than a ring takes to exclude a node. */
-    private static final int WARNING_TICKS = 100;
-
-    private record Pending(Request request, CompletableFuture<Reply> reply) {}
-
-    private record CallId(long client, long number) {}
+@SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
+final class StoreClient implements Mailbox.Listener, Channel.Owner {
+    /** How often a client without calls refreshes its position, which the {@link ReplyCache} needs. */
+    private static final long IDLE_PING_NS = TimeUnit.MINUTES.toNanos(1);
+    /** Replaces the lease as the limit of silence until a server has reported one. */
+    private static final long FIRST_CONTACT_NS = TimeUnit.SECONDS.toNanos(10);
+    /** The stall bounds for which closing waits. That allows for one change of the server. */
+    private static final int CLOSE_STALL_BOUNDS = 2;
 
     final String name;
-    final SessionMonitor sessions;
     final JobThreads jobs;
-    /** Completes when this process has first started the replica, or has left that to another. */
-    final CompletableFuture<Boolean> started = new CompletableFuture<>();
+    final Scheduler scheduler = new Scheduler("gatun-store", failure -> fail(Store.unwrap(failure)));
+    /** The sessions that have not ended. */
+    final Set<StoreSession> sessions = ConcurrentHashMap.newKeySet();
+    /** Makes the keys of sessions and locks unique. */
+    final AtomicLong sequence = new AtomicLong();
+    /** The number of operations that need the client to keep its server. */
+    final AtomicInteger pins = new AtomicInteger();
 
-    private final SecureRandom random = new SecureRandom();
-    private final long id = random.nextLong();
-    private final Function<Runnable, StoreHost> hostFactory;
-    private final ScheduledThreadPoolExecutor worker = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().name("gatun-store").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
-    private final AtomicReference<@Nullable GatunException> closeReason = new AtomicReference<>();
-    /** The results that closing must fail. */
-    private final Set<CompletableFuture<?>> results = ConcurrentHashMap.newKeySet();
+    private final PendingCalls calls = new PendingCalls();
+    private final Object closing = new Object();
 
-    private final Map<Long, Pending> pending = new TreeMap<>();
-    private final NavigableSet<Long> pendingWrites = new TreeSet<>();
-    /** The calls of other processes on the current connection. */
-    private final Map<CallId, CompletableFuture<Reply>> served = new HashMap<>();
+    private volatile @Nullable Mailbox mailbox;
+    private volatile @Nullable GatunException closeReason;
+    private @Nullable ServerSelector selector;
+    private @Nullable Channel channel;
+    private @Nullable StoreSession lockSession;
+    private @Nullable Pending ping;
+    private long pingedNs = System.nanoTime();
+    private long lastChannelId;
+    private long maxSilenceNs = FIRST_CONTACT_NS;
+    private boolean isCutOff;
+    private Position seen = Position.UNKNOWN;
 
-    private final HostSuccession succession = new HostSuccession();
-
-    private volatile @Nullable Group group;
-    private volatile @Nullable Thread listenerThread;
-    private volatile @Nullable StoreHost host;
-    private boolean isInGroup;
-    private boolean isHostReady;
-    /** The connection that this node's host has last offered, or 0. */
-    private long connection;
-
-    private long lastNumber;
-    /** The oldest call that only waits for the replicas, or 0, and the ticks for which it has been that. */
-    private long oldestNumber;
-
-    private long oldestTicks;
-
-    /**
-     * Creates a client that starts when it has joined the group.
-     *
-     * @param hostFactory starts a host, given its callback
-     */
-    StoreClient(
-            final Gatun gatun,
-            final String name,
-            final Duration stallBound,
-            final Function<Runnable, StoreHost> hostFactory) {
+    StoreClient(final String name) {
         this.name = name;
-        this.hostFactory = hostFactory;
-        sessions = new SessionMonitor(this, gatun.keys(), stallBound);
-        jobs = new JobThreads(name);
-        track(started);
+        jobs = new JobThreads("store " + name);
     }
 
-    private <T> CompletableFuture<T> track(final CompletableFuture<T> result) {
-        results.add(result);
-        result.whenComplete((value, failure) -> results.remove(result));
-        final GatunException reason = closeReason.get();
-        if (reason != null) {
-            result.completeExceptionally(reason);
-        }
-        return result;
+    private Mailbox mailbox() {
+        return Objects.requireNonNull(mailbox);
     }
 
-    private void post(final Runnable task) {
-        worker.execute(() -> runOrClose(task));
+    private ServerSelector selector() {
+        return Objects.requireNonNull(selector);
     }
 
-    private void runOrClose(final Runnable task) {
-        try {
-            task.run();
-        } catch (final GatunException e) {
-            close(e);
-        } catch (final RuntimeException | Error e) {
-            close(new GatunException(name + " has failed: " + e, CsError.FAILED_OPERATION, e));
-        }
+    synchronized <T> T withSelector(final Function<ServerSelector, T> action) {
+        return action.apply(selector());
     }
 
     Member self() {
-        return Objects.requireNonNull(group).self();
+        final Member address = mailbox().self();
+        return new Member(address.nodeId(), mailbox().pid(), address.incarnation());
     }
 
-    void send(final Message message) {
-        Objects.requireNonNull(group).send(Wire.encode(message, Message::write));
-    }
-
-    /** A message that is too long for the engine fails only its call. */
-    private void sendOrReport(final Message message, final Consumer<Reply> onTooLong) {
-        try {
-            send(message);
-        } catch (final GatunException e) {
-            if (e.error() != CsError.TOO_BIG) {
-                throw e;
+    /** Returns the session that all locks of this client share. */
+    StoreSession lockSession() {
+        synchronized (sessions) {
+            if (lockSession == null || !lockSession.isOpen()) {
+                lockSession = new StoreSession(this, Store.FOREVER);
             }
-            onTooLong.accept(Reply.failure(e));
+            return lockSession;
         }
     }
 
-    /** Begins a linearizable read, which succeeds only if this process reaches a majority of the current voters. */
-    CompletableFuture<Reply> reachMajority() {
-        return call(new Request(Op.GET, StoreMachine.RESERVED, 0));
+    /** Begins a call without blocking. The writes of this client take effect in the order of these calls. */
+    synchronized Pending call(final Request request) {
+        final Pending call = calls.add(request);
+        call.whenComplete((reply, failure) -> {
+            if (failure != null) {
+                withdraw(call);
+            }
+        });
+        if (closeReason != null && request.op() != Op.RELEASE) {
+            call.completeExceptionally(closeReason);
+        } else if (call.isPrompt()) {
+            selector().expectReply();
+        }
+        flush();
+        return call;
     }
 
-    Optional<Replica> replica() {
-        return Optional.ofNullable(host).map(running -> running.replica);
+    private synchronized void withdraw(final Pending call) {
+        calls.withdraw(call);
+        flush();
     }
 
-    /** Returns whether this process has left the group, which the others may see before its sessions have ended. */
-    boolean hasLeft() {
-        return Objects.requireNonNull(group).isClosed();
-    }
-
-    void checkMayBlock() {
-        if (Thread.currentThread() == listenerThread) {
-            throw new IllegalStateException("blocking call on the thread that runs the listeners: " + name);
+    private void flush() {
+        if (channel != null) {
+            channel.flush();
         }
     }
 
-    /**
-     * Begins a call without blocking. The writes of this process take effect in the order of these calls.
-     *
-     * @return the successful reply. Its dependent actions must not block. Completing it withdraws the call, which may
-     *     already have taken effect
-     */
-    CompletableFuture<Reply> call(final Request request) {
-        final CompletableFuture<Reply> result = track(new CompletableFuture<>());
-        post(() -> begin(request, result));
-        return result;
+    @Override
+    public byte @Nullable [] nextMessage() {
+        final Call call = calls.poll(mailbox().self().incarnation(), seen);
+        return call == null ? null : Wire.encode(call, Call::write);
     }
 
-    /** Deletes a key, however many attempts it takes, and then completes the future. */
-    void remove(final String key, final CompletableFuture<Boolean> removed) {
-        call(new Request(Op.DELETE, key, Request.ANY)).whenComplete((reply, failure) -> {
-            if (failure == null || closeReason.get() != null) {
-                removed.complete(true);
-            } else {
-                worker.schedule(() -> remove(key, removed), TICK.toNanos(), TimeUnit.NANOSECONDS);
+    /** Deletes the key of a lock or a session, however many attempts it takes. The future reports only the first. */
+    CompletableFuture<Reply> remove(final String key) {
+        return call(new Request(Op.DELETE, key, Request.ANY)).whenComplete((reply, failure) -> {
+            // A recovery deletes all such keys.
+            if (failure != null && closeReason == null && !(failure instanceof StateLostException)) {
+                scheduler.runAfter(Scheduler.TICK_NS, () -> remove(key));
             }
         });
     }
 
-    private void begin(final Request request, final CompletableFuture<Reply> result) {
-        final long number = ++lastNumber;
-        final Pending call = new Pending(request, new CompletableFuture<>());
-        pending.put(number, call);
-        if (request.op().isWrite()) {
-            pendingWrites.add(number);
-        }
-        call.reply.thenAccept(reply -> {
-            if (reply.status() == Status.OK) {
-                result.complete(reply);
-            } else {
-                result.completeExceptionally(reply.exception());
-            }
-        });
-        result.whenComplete((reply, failure) -> post(() -> end(number, call)));
-        if (!result.isDone()) {
-            dispatch(number, call);
-        }
+    @Override
+    public synchronized void onOpen(final Mailbox opened) {
+        mailbox = opened;
+        selector = new ServerSelector(opened);
+        scheduler.repeat(Scheduler.TICK_NS, this::onTick);
     }
 
-    private void end(final long number, final Pending call) {
-        pending.remove(number);
-        pendingWrites.remove(number);
-        if (call.reply.cancel(false) && host == null && connection != 0) {
-            send(new Message.Cancel(id, number));
-        }
-    }
-
-    private void dispatch(final long number, final Pending waiting) {
-        if (!isInGroup) {
-            // The replica may rejoin first, and would then open a session whose process is in no view.
-            return;
-        }
-        final Call call = new Call(id, number, pendingWrites.isEmpty() ? 0 : pendingWrites.first(), waiting.request);
-        final StoreHost own = host;
-        if (own != null && isHostReady) {
-            own.execute(call, waiting.reply);
-        } else if (own == null && connection != 0) {
-            sendOrReport(new Message.Forward(connection, call), waiting.reply::complete);
+    @Override
+    public synchronized void onView(final View view) {
+        selector().forget(view.left()::contains);
+        if (channel != null && view.left().contains(channel.peer)) {
+            closeChannel();
+        } else if (channel != null && !calls.isEmpty()) {
+            // It reveals a frame that a change of the ring has lost.
+            ping();
         }
     }
 
     @Override
-    public void onJoin(final Group joined) {
-        group = joined;
-        Thread.ofPlatform()
-                .name("gatun-store-monitor")
-                .daemon()
-                .start(() -> runOrClose(() -> {
-                    // Closing the connection calls no listener.
-                    joined.awaitClosed();
-                    close();
-                }));
-        worker.scheduleWithFixedDelay(
-                () -> runOrClose(this::onTick), TICK.toNanos(), TICK.toNanos(), TimeUnit.NANOSECONDS);
+    public synchronized void onDisconnect() {
+        selector().forget(server -> true);
+        closeChannel();
     }
 
-    @Override
-    public void onView(final View view) {
-        listenerThread = Thread.currentThread();
-        sessions.onView(view);
-        post(() -> followView(view));
-    }
-
-    @Override
-    public void onDisconnect() {
-        // First, because the waiters of the ended sessions make new calls at once.
-        post(() -> isInGroup = false);
-        sessions.endAll("this process has lost its engine");
-    }
-
-    private void followView(final View view) {
-        if (!started.isDone() && view.members().size() > SessionMonitor.MAX_PROCESSES) {
-            throw new GatunException(
-                    name + " is already open in " + SessionMonitor.MAX_PROCESSES + " processes", CsError.NO_RESOURCES);
-        }
-        connection = 0;
-        if (!isInGroup) {
-            isInGroup = true;
-            succession.onJoin(view);
-            resend();
-        }
-        succession.onView(view, self());
-        takeOverIfDue();
-        started.complete(true);
-        sendCensus(true);
-        offer();
-    }
-
-    private void takeOverIfDue() {
-        if (host != null || !isInGroup || !succession.isDue()) {
-            return;
-        }
-        try {
-            final StoreHost own = hostFactory.apply(() -> post(this::onHostReady));
-            host = own;
-            if (closeReason.get() != null) {
-                own.close();
-            }
-        } catch (final GatunException e) {
-            if (!started.isDone() || closeReason.get() != null || !succession.postpone()) {
-                throw e;
-            }
-            // The former host may only hang, and still have the directory.
-            StoreHost.LOG.log(System.Logger.Level.WARNING, name + " will try again to start its replica: " + e);
+    private void closeChannel() {
+        if (channel != null) {
+            channel.close();
+            channel = null;
+            selector().onChannelClosed();
         }
     }
 
-    private void onHostReady() {
-        isHostReady = true;
-        sendCensus(true);
-        resend();
-        offer();
-    }
-
-    /** Dispatches all calls again, in order. The other processes do so at the offer that must follow. */
-    private void resend() {
-        Optional.ofNullable(host).ifPresent(StoreHost::clearBacklog);
-        pending.forEach(this::dispatch);
-    }
-
-    private void offer() {
-        if (isHostReady) {
-            Objects.requireNonNull(host).cancel(List.copyOf(served.values()));
-            served.clear();
-            connection = random.nextLong(1, Long.MAX_VALUE);
-            send(new Message.Offer(connection));
+    private synchronized void onTick() {
+        selector().onTick();
+        if (System.nanoTime() - pingedNs
+                >= (calls.isEmpty() ? IDLE_PING_NS : selector().stallBoundNs())) {
+            ping();
+        }
+        final boolean wasCutOff = isCutOff;
+        isCutOff = selector().silenceNs() >= maxSilenceNs;
+        if (isCutOff != wasCutOff) {
+            Store.log(
+                    isCutOff ? Level.WARNING : Level.INFO,
+                    name,
+                    isCutOff ? "calls are blocked: " + describeDelay() : "calls continue");
         }
     }
 
-    private void sendCensus(final boolean isDue) {
-        final StoreHost own = host;
-        if (own != null) {
-            sessions.sendCensus(own.replica.status().voters(), own.machine.list(StoreSession.PREFIX), isDue);
+    /** Tests the server, which a call that waits for a change does not. */
+    private void ping() {
+        if (ping == null || ping.isDone()) {
+            pingedNs = System.nanoTime();
+            ping = call(Request.PING);
         }
     }
 
-    private void onTick() {
-        final StoreHost own = host;
-        if (own != null && own.isStopped()) {
-            own.replica.awaitClosed();
-            close();
-            return;
-        }
-        if (own != null) {
-            own.submitBacklog();
-        }
-        takeOverIfDue();
-        sendCensus(false);
-        warnIfBlocked();
+    /** Returns whether no server has answered for a lease, which is longer than the ring stalls when a host dies. */
+    synchronized boolean isCutOff() {
+        return isCutOff && selector().silenceNs() >= maxSilenceNs;
     }
 
-    private void warnIfBlocked() {
-        final long oldest = pending.entrySet().stream()
-                .filter(call -> !call.getValue().request.op().waitsForAChange())
-                .mapToLong(Map.Entry::getKey)
-                .findFirst()
-                .orElse(0);
-        oldestTicks = oldest == oldestNumber ? oldestTicks + 1 : 0;
-        oldestNumber = oldest;
-        if (oldest != 0 && oldestTicks == WARNING_TICKS) {
-            StoreHost.LOG.log(System.Logger.Level.WARNING, name + " is blocked: " + describeDelay());
-        }
+    synchronized String describeDelay() {
+        return selector().describeDelay(name);
     }
 
     @Override
     public void onMessage(final Member from, final ByteBuffer bytes) {
-        if (from.nodeId() != self().nodeId()) {
-            // Not even the census of another node counts: its replica may have missed a change of the voters.
-            return;
+        final List<Runnable> completions = new ArrayList<>();
+        synchronized (this) {
+            switch (Message.decode(bytes)) {
+                case Message.Announce _ -> selector().onAnnounce(from);
+                case Message.Report(StoreAdmin.Server report) -> {
+                    selector().onReport(from, report);
+                    maxSilenceNs = report.lease().toNanos();
+                }
+                case Message.Offer offer -> {
+                    if (observe(offer.position(), completions)) {
+                        onOffer(from, offer);
+                    }
+                }
+                case Message.Frame frame when isCurrent(from, frame.channel()) -> onFrame(frame, completions);
+                case Message.Reset(long id) when isCurrent(from, id) -> closeChannel();
+                case null, default -> {}
+            }
         }
-        final Message message;
+        completions.forEach(Runnable::run);
+    }
+
+    private boolean isCurrent(final Member server, final long id) {
+        return channel != null && channel.id == id && channel.peer.equals(server);
+    }
+
+    /** Returns false, and fails this client, if a server has another state than the one that it has seen. */
+    private boolean observe(final Position position, final List<Runnable> completions) {
+        if (seen.conflictsWith(position)) {
+            completions.add(() -> fail(Reply.OTHER_STATE.exception()));
+            return false;
+        }
+        seen = position.index() > seen.index() ? position : seen;
+        return true;
+    }
+
+    private void onOffer(final Member server, final Message.Offer offer) {
+        if ((channel == null || pins.get() == 0) && selector().onOffer(server, offer)) {
+            if (channel != null) {
+                channel.close();
+            }
+            channel = new Channel(mailbox(), scheduler, this, server, ++lastChannelId);
+            calls.resend();
+            ping();
+            flush();
+        }
+    }
+
+    private void onFrame(final Message.Frame frame, final List<Runnable> completions) {
+        final Response response;
         try {
-            message = Wire.decode(bytes, Message::read);
+            response = Objects.requireNonNull(channel).receive(frame, Response::read);
         } catch (final UncheckedIOException e) {
-            // It comes from another program or a later release, and must not stop this process.
+            closeChannel();
             return;
         }
-        if (message instanceof final Message.Census census) {
-            sessions.onCensus(census, from.equals(self()));
+        Pending call = null;
+        if (response != null && observe(response.position(), completions)) {
+            call = calls.onResponse(response);
+            addCompletions(call, response.reply(), completions);
         }
-        if (!from.equals(self())) {
-            post(() -> onLocalMessage(from, message));
+        if (frame.bytes().length > 0) {
+            selector().onData(calls.hasPromptCalls(), call != null && call.request.kind() == Kind.WRITE);
+        }
+        flush();
+    }
+
+    private void addCompletions(final @Nullable Pending call, final Reply reply, final List<Runnable> completions) {
+        if (reply.isLoss() && seen.state() != 0) {
+            final List<Pending> waits = calls.all().stream()
+                    .filter(other -> other.request.kind() == Kind.WAIT)
+                    .toList();
+            completions.add(() -> end(waits, reply.exception()));
+        }
+        if (call != null) {
+            completions.add(
+                    reply.isSuccess()
+                            ? () -> call.complete(reply)
+                            : () -> call.completeExceptionally(reply.exception()));
         }
     }
 
-    private void onLocalMessage(final Member from, final Message message) {
-        switch (message) {
-            case Message.Census _ -> succession.onHost(from);
-            case Message.Offer(long offered) -> {
-                if (host == null) {
-                    connection = offered;
-                    pending.forEach(this::dispatch);
-                }
+    private void end(final List<Pending> failed, final GatunException reason) {
+        List.copyOf(sessions).forEach(session -> session.end(reason));
+        // The last first, or the window would admit writes that are about to fail.
+        failed.reversed().forEach(call -> call.completeExceptionally(reason));
+    }
+
+    boolean isClosed() {
+        return closeReason != null;
+    }
+
+    /** Ends all sessions and calls, and returns false if that has happened before. */
+    private boolean stop(final GatunException reason) {
+        final List<Pending> failed;
+        synchronized (this) {
+            if (closeReason != null) {
+                return false;
             }
-            case Message.Forward(long used, Call call) -> {
-                if (isHostReady && used == connection) {
-                    serve(call);
+            closeReason = reason;
+            failed = calls.all();
+        }
+        end(failed, reason);
+        return true;
+    }
+
+    private void fail(final GatunException reason) {
+        if (stop(reason)) {
+            Store.log(Level.ERROR, name, "this client has stopped: " + Reply.descriptionOf(reason));
+            leave();
+        }
+    }
+
+    /** Stops the jobs, and then releases the locks. If a job does not stop, they pass on only after their lease. */
+    @Override
+    public void onClose() {
+        final boolean haveJobsStopped = jobs.close();
+        final boolean isInterrupted = Thread.interrupted();
+        synchronized (closing) {
+            if (stop(new GatunException("store " + name + " is closed", CsError.BAD_HANDLE))) {
+                if (haveJobsStopped && sequence.get() > 0 && mailbox().isConnected()) {
+                    Store.awaitQuietly(
+                            call(new Request(Op.RELEASE, StoreSession.prefixOf(self().incarnation()), 0)),
+                            CLOSE_STALL_BOUNDS * withSelector(ServerSelector::stallBoundNs));
                 }
-            }
-            case Message.Cancel(long client, long number) -> {
-                final CompletableFuture<Reply> reply = served.remove(new CallId(client, number));
-                if (reply != null) {
-                    reply.cancel(false);
-                }
-            }
-            case Message.Response(long client, long number, Reply reply) -> {
-                final Pending call = pending.get(number);
-                if (client == id && call != null) {
-                    call.reply.complete(reply);
-                }
+                leave();
             }
         }
-    }
-
-    private void serve(final Call call) {
-        final CallId callId = new CallId(call.client(), call.number());
-        final CompletableFuture<Reply> future = new CompletableFuture<>();
-        served.put(callId, future);
-        future.thenAccept(reply -> post(() -> {
-            served.remove(callId, future);
-            sendOrReport(
-                    new Message.Response(call.client(), call.number(), reply),
-                    failure -> send(new Message.Response(call.client(), call.number(), failure)));
-        }));
-        Objects.requireNonNull(host).execute(call, future);
-    }
-
-    /** Describes what a call is waiting for. */
-    String describeDelay() {
-        return replica()
-                .map(replica -> replica.status().description())
-                .orElse("another process of this node runs the replica, and has no quorum or does not respond");
-    }
-
-    void close() {
-        close(new GatunException(name + " is closed", CsError.BAD_HANDLE));
-    }
-
-    /** Notifies the holders, and frees the directory, before the other processes see this one leave. */
-    private void close(final GatunException reason) {
-        if (!closeReason.compareAndSet(null, reason)) {
-            return;
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
         }
-        sessions.close(reason);
-        results.forEach(result -> result.completeExceptionally(reason));
-        final StoreHost own = host;
-        if (own != null) {
-            own.close();
-        }
-        if (group != null) {
-            group.close();
-        }
-        worker.shutdownNow();
+    }
+
+    private void leave() {
+        scheduler.close();
+        Optional.ofNullable(mailbox).ifPresent(Mailbox::close);
     }
 }

@@ -9,18 +9,16 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import org.gatun.StateMachine;
 import org.gatun.coordination.Reply.Status;
+import org.gatun.coordination.Request.Kind;
 import org.gatun.coordination.Request.Op;
 import org.jspecify.annotations.Nullable;
 
@@ -29,89 +27,185 @@ import org.jspecify.annotations.Nullable;
  * revision of what it changes. A session is a key too, and its deletion deletes the keys that it owns. Confined to the
  * replica's state machine thread, except where noted.
  */
-// The dependent actions do not throw, and futures are compared by identity.
-@SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
+@SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
 final class StoreMachine implements StateMachine {
     /** The first character of the keys of sessions and locks, which applications cannot name. */
     static final String RESERVED = "\0";
+    /** After a recovery, this session precedes all waiters until it expires. It stands for the holders of the lost state. */
+    static final String BARRIER = StoreSession.prefixOf(0) + "0.0.0";
 
-    private static final Reply NO_SESSION = Reply.failure(Status.SESSION_ENDED, "the session has ended");
+    static final long DEFAULT_QUOTA_BYTES = 256L * 1024 * 1024;
+    /** "STB" and the version. A backup continues with entries, each after a true byte, and ends with a false one. */
+    static final int BACKUP_FORMAT = 0x53544201;
 
-    private static final int SNAPSHOT_FORMAT = 2;
+    private static final int SNAPSHOT_FORMAT = 3;
+    /** Sessions and locks have a quota of their own, so that a full store can still elect the process that cleans it. */
+    private static final long RESERVED_QUOTA_BYTES = 16 * 1024 * 1024;
 
-    private final NavigableMap<String, Entry> entries = new ConcurrentSkipListMap<>();
-    /** The keys of each session that has owned any. */
-    private final Map<String, Set<String>> owned = new HashMap<>();
-    /** The queries of this replica that wait for a change. They are not replicated, and any thread may remove one. */
-    private final Map<CompletableFuture<Reply>, Request> waiting = new ConcurrentHashMap<>();
+    private static final Reply NO_SESSION = Reply.failure(Status.SESSION_ENDED, "the store has removed the session");
+    private static final Reply UNCHANGED = Reply.of(0, List.of());
 
-    private final Runnable onRestore;
+    /** By the key of the session. Any thread may read them. */
+    final Map<String, Lease> leases = new ConcurrentHashMap<>();
+    /** The quota that each voter's server has set, of which the smallest applies. Any thread may read them. */
+    final Map<Integer, Long> quotas = new ConcurrentHashMap<>();
 
-    private ChangeHistory history = new ChangeHistory(0, List.of());
+    private final WaitingQueries waiting = new WaitingQueries();
+
+    private volatile Position position = Position.UNKNOWN;
+    /** The index at which the store was first created, or 0 before that. */
+    private long createdIndex;
+
+    private KeySpace keys = new KeySpace();
     private ReplyCache replies = new ReplyCache();
-    /** The footprint of the changes since all waiting queries were last evaluated. */
-    private long changedBytes;
 
-    /**
-     * Creates an empty store.
-     *
-     * @param onRestore must have the waiting queries evaluated again later, because a backup may be restored on trial
-     */
-    StoreMachine(final Runnable onRestore) {
-        this.onRestore = onRestore;
+    /** Returns the position of the last command. Any thread may call this. */
+    Position position() {
+        return position;
     }
 
     @Override
     public byte[] apply(final long index, final ByteBuffer command) {
         final Call call = Wire.decode(command, Call::read);
-        final List<String> changedKeys = new ArrayList<>();
-        final Reply reply = replies.apply(call, () -> write(index, call.request(), changedKeys));
-        wake(changedKeys);
-        // A repeated request may have a reply from before a recovery, with a token that the lost state has granted too.
-        final boolean isRevoked = call.request().op() == Op.ENQUEUE
-                && !entries.containsKey(call.request().session());
-        return Wire.encode(isRevoked ? NO_SESSION : reply, Reply::write);
+        position = new Position(position.state(), index);
+        final Reply reply;
+        if (call.seen().conflictsWith(position)) {
+            reply = Reply.OTHER_STATE;
+        } else if (call.request().kind() == Kind.WRITE) {
+            reply = replies.apply(index, call, () -> execute(call.request()));
+        } else {
+            reply = execute(call.request());
+        }
+        return Wire.encode(reply, Reply::write);
     }
 
-    /** Ends all sessions, because the lost commands may have acquired or released locks. */
+    /** Begins another state. It ends all sessions, because the lost commands may have acquired or released locks. */
     @Override
     public void onRecovery(final long index) {
-        final List<String> changedKeys = new ArrayList<>();
-        for (final Entry session : list(StoreSession.PREFIX)) {
-            write(index, new Request(Op.DELETE, session.key(), Request.ANY), changedKeys);
+        final long longestMs =
+                leases.values().stream().mapToLong(Lease::durationMs).max().orElse(0);
+        position = new Position(index, index);
+        waiting.all().keySet().forEach(reply -> reply.complete(Reply.OTHER_STATE));
+        endSessions(StoreSession.PREFIX);
+        if (createdIndex == 0) {
+            createdIndex = index;
+        } else {
+            keys.store(new Entry(BARRIER, index, "", Wire.EMPTY, false));
+            leases.put(BARRIER, new Lease(longestMs, index, true));
         }
-        wake(changedKeys);
+        keys.restartHistory(index);
     }
 
-    private Reply write(final long index, final Request request, final List<String> changedKeys) {
-        final String key = request.key();
-        if (!request.session().isEmpty() && !entries.containsKey(request.session())) {
-            return NO_SESSION;
-        }
-        if (!request.guard().isEmpty() && !entries.containsKey(request.guard())) {
+    private Reply execute(final Request request) {
+        if (!request.guard().isEmpty() && keys.get(request.guard()) == null) {
             return Reply.failure(Status.SESSION_ENDED, "the lock of this write is no longer held");
         }
-        if (request.op() == Op.ADD) {
-            return add(index, request, changedKeys);
-        }
-        if (request.argument() != Request.ANY && request.argument() != revisionOf(key)
-                || request.op() == Op.DELETE && !entries.containsKey(key)) {
-            return Reply.of(0, List.of());
-        }
-        if (request.op() == Op.DELETE) {
-            for (final String ownedKey : List.copyOf(owned.getOrDefault(key, Set.of()))) {
-                change(new Entry(ownedKey, index, key, Wire.EMPTY, true), changedKeys);
+        final String key = request.key();
+        final Lease lease = leases.get(key);
+        return switch (request.op()) {
+            case PUT, DELETE -> write(List.of(request));
+            case TRANSACTION ->
+                write(Wire.decode(ByteBuffer.wrap(request.value()), in -> Wire.readList(in, Request::read)));
+            case ADD -> add(request);
+            case ENQUEUE -> write(List.of(request)).andThen(() -> Reply.of(position.index(), predecessorOf(key)));
+            case OPEN -> write(List.of(request.withArgument(0))).andThen(() -> renew(key, request.argument()));
+            case RENEW -> {
+                if (lease == null) {
+                    yield NO_SESSION;
+                }
+                yield lease.isRevoked()
+                        ? Reply.failure(Status.SESSION_ENDED, "an operator has revoked the session")
+                        : renew(key, Math.max(lease.durationMs(), request.argument()));
             }
-            owned.remove(key);
+            case REVOKE ->
+                leases.computeIfPresent(key, (same, found) -> found.revoked()) == null
+                        ? UNCHANGED
+                        : Reply.of(position.index(), List.of());
+            case EXPIRE ->
+                lease != null && lease.index() == request.argument() ? write(List.of(deletionOf(key))) : UNCHANGED;
+            case RELEASE, EXIT -> endSessions(key);
+            case SET_QUOTA -> {
+                quotas.keySet().retainAll(request.nodes());
+                quotas.put(Integer.valueOf(key), request.argument());
+                yield UNCHANGED;
+            }
+            default -> Reply.failure(Status.FAILED, "not a command: " + request.op());
+        };
+    }
+
+    private Reply renew(final String session, final long durationMs) {
+        leases.put(session, new Lease(durationMs, position.index(), false));
+        return Reply.of(durationMs, List.of());
+    }
+
+    private static Request deletionOf(final String key) {
+        return new Request(Op.DELETE, key, Request.ANY);
+    }
+
+    private Reply endSessions(final String prefix) {
+        return write(keys.withPrefix(prefix).stream()
+                .map(session -> deletionOf(session.key()))
+                .toList());
+    }
+
+    /** Applies writes of distinct keys, all or none. */
+    private Reply write(final List<Request> writes) {
+        final long index = position.index();
+        final List<Entry> changes = new ArrayList<>();
+        for (final Request write : writes) {
+            final String key = write.key();
+            if (!write.session().isEmpty() && !leases.containsKey(write.session())) {
+                return NO_SESSION;
+            }
+            if (write.argument() != Request.ANY && write.argument() != keys.revisionOf(key)) {
+                return UNCHANGED;
+            }
+            if (write.op() != Op.DELETE) {
+                changes.add(new Entry(key, index, write.session(), write.value(), false));
+            } else if (keys.get(key) != null) {
+                keys.ownedBy(key).forEach(owned -> changes.add(Entry.deletion(owned, index, key)));
+                changes.add(Entry.deletion(key, index, write.session()));
+            }
         }
-        change(new Entry(key, index, request.session(), request.value(), request.op() == Op.DELETE), changedKeys);
-        return Reply.of(index, request.op() == Op.ENQUEUE ? predecessorOf(key, index) : List.of());
+        return changes.isEmpty() ? UNCHANGED : commit(changes);
+    }
+
+    private Reply commit(final List<Entry> changes) {
+        final boolean isReserved = KeySpace.isReserved(changes.getFirst().key());
+        final long quota = isReserved ? RESERVED_QUOTA_BYTES : quota();
+        long growth = 0;
+        for (final Entry change : changes) {
+            growth += keys.growthBy(change);
+        }
+        if (growth > 0 && keys.bytes(isReserved) + growth > quota) {
+            return Reply.failure(
+                    Status.FULL,
+                    isReserved
+                            ? "the store has too many sessions and locks"
+                            : "the write would exceed the store's quota of " + quota + " bytes, of which "
+                                    + keys.bytes(false)
+                                    + " are in use. Delete keys, or raise the quota of every server");
+        }
+        final long before = keys.revision();
+        keys.commit(position.index(), changes);
+        for (final Entry change : changes) {
+            if (change.isDeleted()) {
+                leases.remove(change.key());
+            }
+        }
+        wake(waiting.affectedBy(changes), before);
+        return Reply.of(position.index(), List.of());
+    }
+
+    private long quota() {
+        return quotas.isEmpty() ? DEFAULT_QUOTA_BYTES : Collections.min(quotas.values());
     }
 
     /** Returns the next older key in a queue, if there is one. Its keys are equal up to their last NUL. */
-    private List<Entry> predecessorOf(final String key, final long revision) {
-        Entry found = null;
-        for (final Entry entry : list(key.substring(0, key.lastIndexOf(DistributedLock.SEPARATOR) + 1))) {
+    private List<Entry> predecessorOf(final String key) {
+        final long revision = keys.revisionOf(key);
+        Entry found = keys.get(BARRIER);
+        for (final Entry entry : keys.withPrefix(DistributedLock.queueOf(key))) {
             if (entry.revision() < revision && (found == null || entry.revision() > found.revision())) {
                 found = entry;
             }
@@ -119,12 +213,13 @@ final class StoreMachine implements StateMachine {
         return found == null ? List.of() : List.of(found);
     }
 
-    private Reply add(final long index, final Request request, final List<String> changedKeys) {
-        final Entry former = entries.get(request.key());
+    private Reply add(final Request request) {
+        final Entry former = keys.get(request.key());
         try {
             final long sum = (former == null ? 0 : numberOf(former)) + request.argument();
-            change(new Entry(request.key(), index, "", Long.toString(sum).getBytes(US_ASCII), false), changedKeys);
-            return Reply.of(sum, List.of());
+            final byte[] value = Long.toString(sum).getBytes(US_ASCII);
+            return commit(List.of(new Entry(request.key(), position.index(), "", value, false)))
+                    .andThen(() -> Reply.of(sum, List.of()));
         } catch (final NumberFormatException e) {
             return notANumber(request.key());
         }
@@ -138,95 +233,49 @@ final class StoreMachine implements StateMachine {
         return Reply.failure(Status.FAILED, "the value of " + key + " is not a decimal number");
     }
 
-    private void change(final Entry change, final List<String> changedKeys) {
-        store(change);
-        history.add(change);
-        changedKeys.add(change.key());
-        changedBytes += change.footprint();
-    }
-
-    private void store(final Entry entry) {
-        final Entry former = entry.isDeleted() ? entries.remove(entry.key()) : entries.put(entry.key(), entry);
-        if (former != null && !former.session.isEmpty()) {
-            keysOf(former.session).remove(entry.key());
-        }
-        if (!entry.isDeleted() && !entry.session.isEmpty()) {
-            keysOf(entry.session).add(entry.key());
-        }
-    }
-
-    private Set<String> keysOf(final String session) {
-        return owned.computeIfAbsent(session, key -> new TreeSet<>());
-    }
-
-    private long revisionOf(final String key) {
-        final Entry entry = entries.get(key);
-        return entry == null ? 0 : entry.revision();
-    }
-
-    private static boolean matches(final String prefix, final String key) {
-        return key.startsWith(prefix) && !(prefix.isEmpty() && key.startsWith(RESERVED));
-    }
-
-    /** Returns the entries with a prefix. Any thread may call this, but then sees no consistent state. */
-    List<Entry> list(final String prefix) {
-        // Not a stream, whose spliterator would walk the whole tail of the map.
-        final List<Entry> found = new ArrayList<>();
-        for (final Entry entry :
-                entries.tailMap(prefix.isEmpty() ? "\1" : prefix).values()) {
-            if (!entry.key().startsWith(prefix)) {
-                break;
-            }
-            found.add(entry);
-        }
-        return found;
-    }
-
     /** Completes the future of a query, now or at the change that it waits for. */
-    void query(final Request request, final CompletableFuture<Reply> future) {
-        final Reply reply = evaluate(request);
-        if (reply != null) {
+    void query(final Call call, final CompletableFuture<Reply> future) {
+        final Reply reply = call.seen().conflictsWith(position) ? Reply.OTHER_STATE : evaluate(call.request());
+        if (reply == null) {
+            waiting.add(call, future);
+        } else {
             future.complete(reply);
-        } else if (waiting.put(future, request) == null) {
-            future.whenComplete((result, failure) -> waiting.remove(future));
         }
+    }
+
+    /** Evaluates waiting queries again, given a revision up to which nothing has affected them. */
+    private void wake(final Map<CompletableFuture<Reply>, Call> queries, final long revision) {
+        queries.forEach((future, call) -> query(call.with(call.request().withArgument(revision)), future));
     }
 
     private @Nullable Reply evaluate(final Request request) {
         final String key = request.key();
+        final long argument = request.argument();
         return switch (request.op()) {
-            case LIST -> Reply.of(history.revision(), list(key));
-            case WATCH -> history.after(request.argument(), changed -> matches(key, changed));
-            case AWAIT -> {
-                final long waiter = revisionOf(request.session());
-                if (entries.containsKey(key)) {
-                    yield null;
-                }
-                yield waiter == 0
-                        ? Reply.failure(Status.SESSION_ENDED, "the store has removed the session")
-                        : Reply.of(history.revision(), predecessorOf(request.session(), waiter));
+            case LIST -> keys.list(key, request.session(), argument == Request.ANY ? keys.revision() : argument);
+            case CHANGES, WATCH -> {
+                final Reply page = keys.changesAfter(key, argument == 0 ? createdIndex : argument);
+                yield request.op() == Op.WATCH
+                                && page.isSuccess()
+                                && page.entries().isEmpty()
+                        ? null
+                        : page;
             }
+            case AWAIT -> {
+                if (keys.get(request.session()) == null) {
+                    yield NO_SESSION;
+                }
+                yield keys.get(key) != null ? null : Reply.of(keys.revision(), predecessorOf(request.session()));
+            }
+            case USAGE ->
+                Reply.of(
+                        keys.revision(),
+                        List.of(Entry.deletion("size", keys.bytes(false), ""), Entry.deletion("quota", quota(), "")));
             default -> {
-                final Entry entry = entries.get(key);
-                yield Reply.of(history.revision(), entry == null ? List.of() : List.of(entry));
+                final Entry entry = keys.get(key);
+                yield Reply.of(keys.revision(), entry == null ? List.of() : List.of(entry));
             }
         };
-    }
-
-    private void wake(final List<String> changedKeys) {
-        if (changedBytes >= ChangeHistory.PROGRESS_BYTES) {
-            changedBytes = 0;
-            waiting.forEach((future, request) -> query(request, future));
-            return;
-        }
-        for (final Map.Entry<CompletableFuture<Reply>, Request> query : waiting.entrySet()) {
-            for (final String key : changedKeys) {
-                if (matches(query.getValue().key(), key)) {
-                    query(query.getValue(), query.getKey());
-                    break;
-                }
-            }
-        }
     }
 
     @Override
@@ -236,32 +285,66 @@ final class StoreMachine implements StateMachine {
 
     @Override
     public Optional<SnapshotWriter> captureSnapshot() {
-        final List<Entry> keys = List.copyOf(entries.values());
-        final long compacted = history.compacted();
-        final List<Entry> changes = history.copy();
-        final byte[] cache = Wire.encode(replies, ReplyCache::write);
+        final byte[] head = Wire.encode(this, StoreMachine::writeHead);
+        final SnapshotWriter body = keys.capture();
         return Optional.of(out -> {
-            final DataOutputStream data = new DataOutputStream(out);
-            data.writeInt(SNAPSHOT_FORMAT);
-            Wire.writeList(data, keys, Entry::write);
-            data.writeLong(compacted);
-            Wire.writeList(data, changes, Entry::write);
-            data.write(cache);
+            out.write(head);
+            body.writeTo(out);
         });
+    }
+
+    private void writeHead(final DataOutputStream out) throws IOException {
+        out.writeInt(SNAPSHOT_FORMAT);
+        position.write(out);
+        out.writeLong(createdIndex);
+        Wire.writeList(out, new TreeMap<>(quotas).entrySet(), (quota, data) -> {
+            data.writeInt(quota.getKey());
+            data.writeLong(quota.getValue());
+        });
+        Wire.writeList(out, new TreeMap<>(leases).entrySet(), (lease, data) -> {
+            data.writeUTF(lease.getKey());
+            data.writeLong(lease.getValue().durationMs());
+            data.writeLong(lease.getValue().index());
+            data.writeBoolean(lease.getValue().isRevoked());
+        });
+        replies.write(out);
     }
 
     @Override
     public void restore(final InputStream in) throws IOException {
         final DataInputStream data = new DataInputStream(in);
-        final int format = data.readInt();
-        if (format != SNAPSHOT_FORMAT) {
-            throw new IOException("not a snapshot of a store of this release: format=" + format);
+        final long before = keys.revision();
+        keys = new KeySpace();
+        quotas.clear();
+        leases.clear();
+        switch (data.readInt()) {
+            case SNAPSHOT_FORMAT -> restoreSnapshot(data);
+            case BACKUP_FORMAT -> restoreBackup(data);
+            default -> throw new IOException("not a snapshot or a backup of a store of this release");
         }
-        entries.clear();
-        owned.clear();
-        Wire.readList(data, Entry::read).forEach(this::store);
-        history = new ChangeHistory(data.readLong(), Wire.readList(data, Entry::read));
-        replies = ReplyCache.read(data);
-        onRestore.run();
+        wake(waiting.all(), before);
+    }
+
+    private void restoreSnapshot(final DataInputStream in) throws IOException {
+        position = Position.read(in);
+        createdIndex = in.readLong();
+        for (int i = in.readInt(); i > 0; i--) {
+            quotas.put(in.readInt(), in.readLong());
+        }
+        for (int i = in.readInt(); i > 0; i--) {
+            leases.put(in.readUTF(), new Lease(in.readLong(), in.readLong(), in.readBoolean()));
+        }
+        replies = ReplyCache.read(in);
+        keys.restore(in);
+    }
+
+    /** A recovery always follows. */
+    private void restoreBackup(final DataInputStream in) throws IOException {
+        position = Position.UNKNOWN;
+        createdIndex = 1;
+        replies = new ReplyCache();
+        while (in.readBoolean()) {
+            keys.store(Entry.read(in));
+        }
     }
 }

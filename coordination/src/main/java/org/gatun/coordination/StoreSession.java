@@ -1,58 +1,111 @@
 package org.gatun.coordination;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.gatun.GatunException;
 import org.gatun.Member;
 import org.gatun.coordination.Request.Op;
 
 /**
  * The claim of a process to the keys that it {@linkplain Write#ownedBy owns}. The store deletes them when the session is
- * closed, its process exits, a majority of the voters continue without its node, or the store continues from a lost
- * state. There is no timeout, so a process that hangs keeps its session.
+ * closed, its process provably exits, or its {@linkplain StoreServer.Options#withLease lease} expires.
  *
- * <p>A session also ends as soon as any of that may have happened: the process has lost its engine, its engine has hung
- * for the token timeout, a majority of the voters have left its view, or other nodes have and the store does not respond
- * within four seconds and the stall bound. It never resumes. Thread-safe.
+ * <p>The library renews the lease on a thread of its own. If no renewal succeeds for three quarters of the lease, the session
+ * ends. The last quarter is the <i>margin</i>, in which the store still keeps its keys. A session survives shorter outages,
+ * such as a restart of its engine or its server. Once it has ended, it never resumes. Thread-safe.
  */
 // The dependent actions do not throw, and futures are compared by identity.
 @SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
 public final class StoreSession implements AutoCloseable {
     static final String PREFIX = StoreMachine.RESERVED + "session/";
-    /** Makes the keys of this process's sessions and locks unique. */
-    static final AtomicLong SEQUENCE = new AtomicLong();
 
     final String key;
-    /** Completes when the store has the session. */
+    /** Completes when the session has a lease. */
     final CompletableFuture<Reply> opened;
 
-    private final Store store;
+    private final StoreClient client;
+    private final Duration timeout;
     private final CompletableFuture<GatunException> cause = new CompletableFuture<>();
     private final GatunException closed = new SessionEndedException("the session is closed");
     private final Set<CompletableFuture<?>> bound = ConcurrentHashMap.newKeySet();
-    private final CompletableFuture<Boolean> removed = new CompletableFuture<>();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    /** Guards the deadline, so that it is never extended after a caller has seen it pass. */
+    private final Object clock = new Object();
 
-    /** Opens a session without blocking. Later writes of this process may use it at once. */
-    StoreSession(final Store store) {
-        this.store = store;
-        final StoreClient client = store.client;
+    private boolean hasDeadline;
+    private long deadlineNs;
+
+    /** Opens a session without blocking. Later writes of this client may use it at once. */
+    StoreSession(final StoreClient client, final Duration timeout) {
+        this.client = client;
+        this.timeout = timeout;
         final Member self = client.self();
-        key = PREFIX + self.nodeId() + "/" + self.pid() + "/" + self.incarnation() + "/" + SEQUENCE.incrementAndGet();
-        synchronized (this) {
-            // A concurrent call of end() then deletes the key after this write.
-            client.sessions.open.add(this);
-            opened = bind(client.call(new Request(Op.PUT, key, Request.ANY)));
-        }
-        // This wait can only fail, because no key waits behind a session.
-        opened.thenCompose(created -> bind(client.call(new Request(Op.AWAIT, key, 0))))
-                .whenComplete((reply, failure) -> end(Store.unwrap(failure)));
+        key = prefixOf(self.incarnation()) + Integer.toUnsignedString(self.nodeId()) + "." + self.pid() + "."
+                + client.sequence.incrementAndGet();
+        client.sessions.add(this);
+        opened = requestLease(Op.OPEN);
+    }
+
+    /** Returns the prefix of the keys of one client's sessions. */
+    static String prefixOf(final long incarnation) {
+        return PREFIX + Long.toUnsignedString(incarnation, Character.MAX_RADIX) + ".";
+    }
+
+    static String idOf(final String key) {
+        return key.substring(PREFIX.length());
     }
 
     static Member memberOf(final String key) {
-        final String[] parts = key.substring(PREFIX.length()).split("/", -1);
-        return new Member(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Long.parseLong(parts[2]));
+        final String[] parts = idOf(key).split("\\.", -1);
+        return new Member(
+                Integer.parseUnsignedInt(parts[1]),
+                Integer.parseInt(parts[2]),
+                Long.parseUnsignedLong(parts[0], Character.MAX_RADIX));
+    }
+
+    private CompletableFuture<Reply> requestLease(final Op op) {
+        final long sentNs = System.nanoTime();
+        return bind(client.call(new Request(op, key, 0))).whenComplete((reply, failure) -> {
+            if (failure == null) {
+                onLease(sentNs, reply.number());
+            } else {
+                end(Store.unwrap(failure));
+            }
+        });
+    }
+
+    private void onLease(final long sentNs, final long leaseMs) {
+        synchronized (clock) {
+            if (isOpen()) {
+                hasDeadline = true;
+                deadlineNs = sentNs + Lease.heldForNs(leaseMs);
+            }
+        }
+        final long elapsedNs = System.nanoTime() - sentNs;
+        client.scheduler.runAfter(Lease.heldForNs(leaseMs) - elapsedNs, this::endIfLapsed);
+        client.scheduler.runAfter(Lease.renewAfterNs(leaseMs) - elapsedNs, () -> {
+            if (isOpen()) {
+                requestLease(Op.RENEW);
+            }
+        });
+    }
+
+    void endIfLapsed() {
+        if (!isOpen() && !cause.isDone()) {
+            end(new SessionEndedException(
+                    "the lease was not renewed in time: this process was paused, or " + client.describeDelay()));
+        }
+    }
+
+    /** Throws the reason if the session has ended. */
+    void checkOpen() {
+        endIfLapsed();
+        if (cause.isDone()) {
+            throw cause.join();
+        }
     }
 
     /** Makes a future fail when this session ends, and returns it. */
@@ -65,29 +118,19 @@ public final class StoreSession implements AutoCloseable {
         return future;
     }
 
-    /** Has the store delete a key of this session. The future fails if the session ends, which deletes the key too. */
-    CompletableFuture<Boolean> remove(final String ownedKey) {
-        final CompletableFuture<Boolean> result = bind(new CompletableFuture<>());
-        if (!result.isDone()) {
-            store.client.remove(ownedKey, result);
-        }
-        return result;
-    }
-
-    /** Ends the session without blocking, and has the store delete its keys. Idempotent. */
+    /** Ends the session in this process. The store keeps it for the margin, in which its holders stop. Idempotent. */
     void end(final GatunException reason) {
         if (cause.complete(reason)) {
             bound.forEach(future -> future.completeExceptionally(reason));
-            synchronized (this) {
-                store.client.sessions.open.remove(this);
-                store.client.remove(key, removed);
-            }
+            client.sessions.remove(this);
         }
     }
 
-    /** Returns whether the session has not ended, as far as this process knows. */
+    /** Returns whether the session has not ended. This reads the clock, so it is right even just after a pause. */
     public boolean isOpen() {
-        return !cause.isDone() && !store.client.hasLeft();
+        synchronized (clock) {
+            return !cause.isDone() && (!hasDeadline || System.nanoTime() - deadlineNs < 0);
+        }
     }
 
     /**
@@ -104,9 +147,11 @@ public final class StoreSession implements AutoCloseable {
     /** Ends the session, and waits for the deletion of its keys like {@link LockGrant#close}. Idempotent. */
     @Override
     public void close() {
-        if (isOpen()) {
+        if (isClosed.compareAndSet(false, true)) {
+            endIfLapsed();
+            final boolean wasOpen = isOpen();
             end(closed);
-            store.awaitQuietly(removed);
+            Store.awaitRelease(client.remove(key), wasOpen ? timeout : Duration.ZERO);
         }
     }
 }

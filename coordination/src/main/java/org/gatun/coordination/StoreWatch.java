@@ -3,7 +3,6 @@ package org.gatun.coordination;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.gatun.GatunException;
@@ -16,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  * {@link RevisionUnavailableException}. One thread at a time may take changes, and any may close the watch.
  */
 public final class StoreWatch implements AutoCloseable {
+    private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final Store store;
     private final String prefix;
 
     private volatile long revision;
-    private @Nullable CompletableFuture<Reply> next;
+    private PendingCalls.@Nullable Pending next;
     private boolean isClosed;
 
     StoreWatch(final Store store, final String prefix, final long afterRevision) {
@@ -35,21 +36,32 @@ public final class StoreWatch implements AutoCloseable {
     }
 
     /**
-     * Waits for the next changes. The deletions at the end of a session share one revision, and are returned together.
+     * Waits for the next changes. They come in pages of about 256 KiB, but those of one revision always come together.
      *
      * @return the changes in the order of their revisions, or an empty list after the timeout
      * @throws RevisionUnavailableException if the store no longer has all changes after {@link #revision}
-     * @throws GatunException BAD_HANDLE if this watch is closed; see also {@link Store}
+     * @throws GatunException TIMEOUT if this process has been cut off from the store for a lease, so that it may be
+     *     missing changes. The watch remains valid. BAD_HANDLE if this watch is closed; see also {@link Store}
      */
     public List<Entry> poll(final Duration timeout) throws InterruptedException {
         final long startNs = System.nanoTime();
         final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         while (true) {
+            final PendingCalls.Pending call = request();
+            final long remainingNs = timeoutNs - (System.nanoTime() - startNs);
             final Reply reply;
             try {
-                reply = store.await(request(), timeoutNs - (System.nanoTime() - startNs));
+                reply = Store.await(call, Math.min(remainingNs, CHECK_INTERVAL_NS));
             } catch (final TimeoutException e) {
-                return List.of();
+                revision = call.request.argument();
+                if (store.client.isCutOff()) {
+                    throw new GatunException(
+                            "the watch of " + prefix + " is cut off: " + store.client.describeDelay(), CsError.TIMEOUT);
+                }
+                if (remainingNs <= CHECK_INTERVAL_NS) {
+                    return List.of();
+                }
+                continue;
             } catch (final CancellationException e) {
                 throw closed();
             } catch (final GatunException e) {
@@ -58,16 +70,18 @@ public final class StoreWatch implements AutoCloseable {
             }
             revision = reply.number();
             forgetRequest();
-            if (!reply.entries().isEmpty()) {
-                return List.copyOf(reply.entries());
-            }
+            return List.copyOf(reply.entries());
         }
     }
 
-    private synchronized CompletableFuture<Reply> request() {
+    synchronized void checkOpen() {
         if (isClosed) {
             throw closed();
         }
+    }
+
+    private synchronized PendingCalls.Pending request() {
+        checkOpen();
         if (next == null) {
             next = store.client.call(new Request(Op.WATCH, prefix, revision));
         }

@@ -11,10 +11,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Encodes and decodes in the formats of {@link java.io.DataOutput}. A list is its length and then its elements. */
 final class Wire {
     static final byte[] EMPTY = {};
+
+    private static final int MAX_TEXT_LENGTH = 8192;
 
     @FunctionalInterface
     interface Writer<T> {
@@ -62,6 +66,19 @@ final class Wire {
             values.add(reader.read(in));
         }
         return values;
+    }
+
+    static void writeNodes(final Set<Integer> nodes, final DataOutputStream out) throws IOException {
+        writeList(out, new TreeSet<>(nodes), (node, data) -> data.writeInt(node));
+    }
+
+    static Set<Integer> readNodes(final DataInputStream in) throws IOException {
+        return Set.copyOf(readList(in, DataInputStream::readInt));
+    }
+
+    /** Shortens a description so that it fits into any message. */
+    static String truncate(final String text) {
+        return text.substring(0, Math.min(text.length(), MAX_TEXT_LENGTH));
     }
 
     /** Reads a constant from its ordinal. */

@@ -6,7 +6,7 @@ import org.gatun.coordination.Store;
 
 /**
  * A job that runs on one node of the cluster. Start it on every node. If the leader crashes, another takes over. If it
- * is cut off, its job is interrupted, and it campaigns again.
+ * is cut off, its job is interrupted, and it campaigns again. It needs the servers of the store {@code jobs}.
  */
 public final class LeaderJob {
     private LeaderJob() {}

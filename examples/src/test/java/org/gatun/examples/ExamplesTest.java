@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
@@ -22,10 +22,10 @@ import org.gatun.examples.Stock.Sell;
 import org.gatun.testkit.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the unmodified example programs on the test kit, and checks what they print. */
 @Timeout(60)
@@ -33,7 +33,7 @@ class ExamplesTest {
     private static final ThreadLocal<Integer> NODE = new InheritableThreadLocal<>();
 
     @RegisterExtension
-    final TestCluster cluster = new TestCluster(3);
+    final TestCluster cluster = new TestCluster(3).withStore("jobs", Duration.ofSeconds(2));
 
     private final PrintStream standardOutput = System.out;
     private final List<Line> lines = new CopyOnWriteArrayList<>();
@@ -126,7 +126,7 @@ class ExamplesTest {
     }
 
     @Test
-    void shouldKeepLastCopyOfCountWhenMajorityRestarts() {
+    void shouldKeepCountWhenMajorityRestarts() {
         start(Counter::main, 1, 2, 3);
         assertCountContinues(
                 () -> {
@@ -138,18 +138,10 @@ class ExamplesTest {
     }
 
     @Test
-    void shouldKeepDurableCountWhenAllRestart(@TempDir final Path directory) {
-        startDurableCounters(directory);
+    void shouldKeepCountWhenAllRestart() {
+        start(Counter::main, 1, 2, 3);
         assertCountContinues(
-                () -> IntStream.rangeClosed(1, 3).forEach(cluster::restart), () -> startDurableCounters(directory));
-        IntStream.rangeClosed(1, 3).forEach(cluster::crash);
-    }
-
-    private void startDurableCounters(final Path directory) {
-        for (final int node : List.of(1, 2, 3)) {
-            final String[] arguments = {directory.resolve("node" + node).toString()};
-            start(_ -> Counter.main(arguments), node);
-        }
+                () -> IntStream.rangeClosed(1, 3).forEach(cluster::restart), () -> start(Counter::main, 1, 2, 3));
     }
 
     private void assertCountContinues(final Runnable fault, final Runnable restart) {
@@ -163,16 +155,15 @@ class ExamplesTest {
     }
 
     @Test
-    void shouldKeepCountingWhileOneDiskHangs(@TempDir final Path directory) {
-        startDurableCounters(directory);
+    void shouldKeepCountingWhileOneDiskHangs() {
+        start(Counter::main, 1, 2, 3);
         cluster.await(() -> lines.stream().map(Line::node).distinct().count() == 3);
         cluster.hangDisk(3);
         final int before = lines.size();
         cluster.await(() ->
                 lines.stream().skip(before).filter(line -> line.node() == 1).count() == 2);
         assertCountContinues(
-                () -> IntStream.rangeClosed(1, 3).forEach(cluster::restart), () -> startDurableCounters(directory));
-        IntStream.rangeClosed(1, 3).forEach(cluster::crash);
+                () -> IntStream.rangeClosed(1, 3).forEach(cluster::restart), () -> start(Counter::main, 1, 2, 3));
     }
 
     @Test
@@ -196,6 +187,7 @@ class ExamplesTest {
         assertTrue(line(0).text().startsWith("Result[isAccepted=true, left="), lines::toString);
     }
 
+    @Tag("full")
     @Test
     void shouldMoveJobWithHigherTokenWhenLeaderIsCutOffOrCrashes() {
         start(LeaderJob::main, 1, 2, 3);
@@ -216,6 +208,12 @@ class ExamplesTest {
     }
 
     @Test
+    void shouldRunJob() {
+        start(LeaderJob::main, 1, 2, 3);
+        assertTrue(line(0).text().startsWith("leading with token "), lines::toString);
+    }
+
+    @Test
     void shouldPassLockOnWithHigherTokenWhenHolderCrashes() {
         start(Lock::main, 1, 2, 3);
         final Line holder = line(0);
@@ -223,6 +221,7 @@ class ExamplesTest {
         assertPassedOn(holder);
     }
 
+    @Tag("full")
     @Test
     void shouldPassLockOnWithHigherTokenWhenHolderIsPartitioned() {
         start(Lock::main, 1, 2, 3);

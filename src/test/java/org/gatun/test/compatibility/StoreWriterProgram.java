@@ -8,14 +8,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.Gatun;
-import org.gatun.ReplicaOptions;
 import org.gatun.coordination.Entry;
 import org.gatun.coordination.LockGrant;
 import org.gatun.coordination.Store;
+import org.gatun.coordination.StoreServer;
 
 /**
- * Writes to a durable store without a pause. It also runs on the frozen libraries, so it must use only their API. The
- * argument is the store's directory. Commands and reports are lines:
+ * Serves a store, and writes to it without a pause. It also runs on the frozen libraries, so it must use only their API.
+ * The argument is the server's directory. Commands and reports are lines:
  * <pre>
  *  library URL           at the start: where the class of a store, a replica or a connection comes from
  *  put KEY@REVISION      a new key is acknowledged
@@ -50,13 +50,14 @@ public final class StoreWriterProgram {
             failure.printStackTrace();
             Runtime.getRuntime().halt(1);
         });
-        final ReplicaOptions options = ReplicaOptions.defaults().withDirectory(Path.of(arguments[0]));
         try (Gatun gatun = Gatun.connect();
-                Store store = Store.open(gatun, "upgrade", options)) {
-            for (final Object part : List.of(store, store.replica().orElseThrow(), gatun)) {
+                StoreServer server = StoreServer.start(gatun, "upgrade", Path.of(arguments[0]));
+                Store store = Store.open(gatun, "upgrade")) {
+            for (final Object part : List.of(store, server.replica(), gatun)) {
                 System.out.println("library "
                         + part.getClass().getProtectionDomain().getCodeSource().getLocation());
             }
+            server.create();
             new StoreWriterProgram(store).run();
         }
         System.out.println("closed");

@@ -23,7 +23,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
-import org.gatun.ReplicaOptions;
 import org.gatun.coordination.Entry;
 import org.gatun.coordination.Listing;
 import org.gatun.coordination.LockGrant;
@@ -78,9 +77,7 @@ final class StoreWorkload {
         name = Path.of(arguments[0]).getFileName().toString();
         ownLock = arguments[1];
         history = new FileOutputStream(arguments[0], true);
-        final ReplicaOptions options = ReplicaOptions.defaults();
-        store = Store.open(
-                gatun, "history", arguments.length > 2 ? options.withDirectory(Path.of(arguments[2])) : options);
+        store = Store.open(gatun, "history");
         repeat(this::call);
         repeat(this::call);
         repeat(this::watch);
@@ -110,12 +107,7 @@ final class StoreWorkload {
             case "awaitTurn" -> "" + awaitMore(turns, 1);
             case "awaitOwnLock" -> "" + await(() -> isConfirmed(ownLock, patient));
             case "awaitLoss" -> "" + await(() -> grants.values().stream().noneMatch(LockGrant::isHeld));
-            case "awaitReplica" -> {
-                store.replica().ifPresent(replica -> replica.awaitReady(COMMAND_TIMEOUT));
-                yield "true";
-            }
             case "isLeader" -> "" + isConfirmed(LEADER, patient);
-            case "runsReplica" -> "" + store.replica().isPresent();
             case "log" -> changesAfter(Long.parseLong(words[1]), patient);
             default -> throw new IllegalArgumentException("unknown command: " + command);
         };

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import org.gatun.StateMachine;
 import org.gatun.examples.Counter;
 import org.gatun.examples.Lock;
 import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.test.coordination.StoreServerProgram;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
@@ -34,6 +36,7 @@ import org.gatun.test.hosts.HostThread;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -112,14 +115,28 @@ class ReplicaInteropTest {
         return Gatun.builder().endpoint(IpcEndpoint.abstractNames()).connect();
     }
 
-    /** The examples need a replica on every node, and therefore a ring without C members. */
+    /** The examples need a server on every node, and therefore a ring without C members. */
     @Test
-    void shouldRunTheExamples() {
+    void shouldRunTheExamples(@TempDir final Path directory) {
         try (Cluster cluster = new Cluster(new EngineMix("GG"), ClusterSettings.QUICK, 81)) {
             cluster.start();
-            checkCounter(cluster);
-            checkLockIsReleasedWhenHolderDies(cluster);
+            try (JavaProgram first = startServer(cluster, 1, directory);
+                    JavaProgram _ = startServer(cluster, 2, directory)) {
+                first.command("1 create");
+                first.await("1 true", TIMEOUT);
+                checkCounter(cluster);
+                checkLockIsReleasedWhenHolderDies(cluster);
+            }
         }
+    }
+
+    private static JavaProgram startServer(final Cluster cluster, final int node, final Path directory) {
+        return new JavaProgram(
+                cluster.engine(node),
+                StoreServerProgram.class,
+                cluster::diagnosis,
+                "jobs",
+                directory.resolve("node" + node).toString());
     }
 
     private static void checkCounter(final Cluster cluster) {

@@ -1,0 +1,138 @@
+package org.gatun.coordination;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.gatun.coordination.Request.Kind;
+import org.gatun.coordination.Request.Op;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of a client that have no reply, and which of them it has sent on its current channel. Not thread-safe. */
+final class PendingCalls {
+    /** Limits what a server holds for one client. The write that exceeds it is still sent. */
+    private static final long WRITE_WINDOW_BYTES = 1024 * 1024;
+    /** What a write counts besides its key and value. This also limits a client's share of the {@link ReplyCache}. */
+    private static final long WRITE_OVERHEAD_BYTES = 512;
+
+    /** A call, and its successful reply. Dependent actions must not block. Completing it withdraws the call. */
+    static final class Pending extends CompletableFuture<Reply> {
+        /** The argument of a watch advances while nothing matches. */
+        volatile Request request;
+
+        private final long number;
+        private Position seen = Position.UNKNOWN;
+
+        private Pending(final long number, final Request request) {
+            this.number = number;
+            this.request = request;
+        }
+
+        /** Returns whether a working server answers at once. */
+        boolean isPrompt() {
+            return request.kind() != Kind.WAIT && request.kind() != Kind.ADMIN;
+        }
+
+        private long windowBytes() {
+            return request.kind() == Kind.WRITE
+                    ? WRITE_OVERHEAD_BYTES + request.key().length() + request.value().length
+                    : 0;
+        }
+    }
+
+    private final NavigableMap<Long, Pending> calls = new TreeMap<>();
+    private final NavigableSet<Long> writes = new TreeSet<>();
+    private final SequencedMap<Long, Pending> unsent = new LinkedHashMap<>();
+
+    private long lastNumber;
+    private long sentBytes;
+    private int promptCalls;
+
+    Pending add(final Request request) {
+        final Pending call = new Pending(++lastNumber, request);
+        calls.put(call.number, call);
+        promptCalls += call.isPrompt() ? 1 : 0;
+        if (request.kind() == Kind.WRITE) {
+            writes.add(call.number);
+        }
+        enqueue(call);
+        return call;
+    }
+
+    private void enqueue(final Pending call) {
+        if (call.request.kind() == Kind.URGENT) {
+            unsent.putFirst(call.number, call);
+        } else {
+            unsent.putLast(call.number, call);
+        }
+    }
+
+    /** Returns the next call to send, or {@code null}. */
+    @Nullable
+    Call poll(final long client, final Position seen) {
+        if (unsent.isEmpty()
+                || sentBytes >= WRITE_WINDOW_BYTES
+                        && unsent.firstEntry().getValue().windowBytes() > 0) {
+            return null;
+        }
+        final Pending call = unsent.pollFirstEntry().getValue();
+        sentBytes += call.windowBytes();
+        call.seen = call.seen.state() == 0 ? seen : call.seen;
+        return new Call(client, call.number, writes.isEmpty() ? 0 : writes.first(), call.seen, call.request);
+    }
+
+    /** Removes and returns the call that a response answers, or returns {@code null} if it was withdrawn. */
+    @Nullable
+    Pending onResponse(final Response response) {
+        final Pending call = remove(response.number());
+        if (call != null && call.request.op() == Op.PING && response.reply().isSuccess()) {
+            for (final Pending earlier : calls.headMap(call.number).values()) {
+                final Request request = earlier.request;
+                if (request.op() == Op.WATCH) {
+                    earlier.request = request.withArgument(response.reply().number());
+                }
+            }
+        }
+        return call;
+    }
+
+    void withdraw(final Pending call) {
+        final boolean isSent = !unsent.containsKey(call.number);
+        if (remove(call.number) != null && isSent) {
+            unsent.putFirst(call.number, new Pending(call.number, new Request(Op.CANCEL, "", 0)));
+        }
+    }
+
+    private @Nullable Pending remove(final long number) {
+        final Pending call = calls.remove(number);
+        if (call != null) {
+            writes.remove(number);
+            promptCalls -= call.isPrompt() ? 1 : 0;
+            sentBytes -= unsent.remove(number) == null ? call.windowBytes() : 0;
+        }
+        return call;
+    }
+
+    /** Makes all calls be sent again, in order. */
+    void resend() {
+        unsent.clear();
+        sentBytes = 0;
+        calls.values().forEach(this::enqueue);
+    }
+
+    boolean hasPromptCalls() {
+        return promptCalls > 0;
+    }
+
+    boolean isEmpty() {
+        return calls.isEmpty();
+    }
+
+    List<Pending> all() {
+        return List.copyOf(calls.values());
+    }
+}

@@ -1,0 +1,280 @@
+package org.gatun.coordination;
+
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.gatun.GatunException;
+import org.gatun.Member;
+import org.gatun.ReplicaStatus.Phase;
+import org.gatun.StateLostException;
+import org.gatun.coordination.Request.Op;
+
+/**
+ * The operations of {@code gatun store} that applications rarely need; see {@link Store#admin}. Methods block and fail like
+ * those of the store. Thread-safe.
+ */
+public final class StoreAdmin {
+    private static final int BUFFER_BYTES = 256 * 1024;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    /**
+     * What a server has reported.
+     *
+     * @param nodeId its node, unsigned
+     * @param phase whether it serves calls
+     * @param description the phase and its cause in one sentence
+     * @param voters the nodes of whose servers a majority is needed; empty if it has no state
+     * @param lease the lease that it grants
+     */
+    public record Server(int nodeId, Phase phase, String description, Set<Integer> voters, Duration lease) {
+        /** Creates a report with a copy of the set. */
+        public Server {
+            voters = Set.copyOf(voters);
+        }
+    }
+
+    /**
+     * The size of a store.
+     *
+     * @param bytes what its keys count towards the {@linkplain StoreServer.Options#withQuota quota}
+     * @param quotaBytes the quota
+     * @param revision its current revision
+     */
+    public record Usage(long bytes, long quotaBytes, long revision) {}
+
+    /**
+     * A session. All locks of one client share one.
+     *
+     * @param id its name for {@link #revoke}
+     * @param process its client
+     */
+    public record Session(String id, Member process) {}
+
+    /**
+     * A request for a lock.
+     *
+     * @param lock the name, after {@code lock/} or {@code election/}
+     * @param isHolder whether the store has granted it; otherwise it waits
+     * @param fencingToken the token that it has or will get
+     * @param session its session
+     */
+    public record LockRequest(String lock, boolean isHolder, long fencingToken, Session session) {}
+
+    private final Store store;
+
+    StoreAdmin(final Store store) {
+        this.store = store;
+    }
+
+    /** Returns the servers that respond within the stall bound, by node id. Needs no majority. */
+    public List<Server> servers() throws InterruptedException {
+        final long deadlineNs = System.nanoTime()
+                + store.client.withSelector(selector -> {
+                    selector.refresh();
+                    return selector.stallBoundNs();
+                });
+        while (true) {
+            Thread.sleep(POLL_INTERVAL);
+            final List<Server> servers = store.client.withSelector(ServerSelector::collectReports);
+            final Set<Integer> voters =
+                    servers.stream().flatMap(server -> server.voters.stream()).collect(Collectors.toSet());
+            if (System.nanoTime() - deadlineNs >= 0
+                    || !voters.isEmpty()
+                            && servers.stream().map(Server::nodeId).toList().containsAll(voters)) {
+                return servers;
+            }
+        }
+    }
+
+    /** Returns the size and the quota. */
+    public Usage usage() {
+        final Reply reply = store.call(new Request(Op.USAGE, "", 0));
+        return new Usage(
+                reply.entries().getFirst().revision(), reply.entries().getLast().revision(), reply.number());
+    }
+
+    /** Returns the sessions. */
+    public List<Session> sessions() {
+        return new Listing(store, StoreSession.PREFIX)
+                .stream()
+                        .map(Entry::key)
+                        .filter(key -> !key.equals(StoreMachine.BARRIER))
+                        .map(StoreAdmin::sessionOf)
+                        .toList();
+    }
+
+    private static Session sessionOf(final String key) {
+        return new Session(StoreSession.idOf(key), StoreSession.memberOf(key));
+    }
+
+    /** Returns the holders and waiters of all locks and elections, by name and then in the order of their turns. */
+    public List<LockRequest> locks() {
+        final List<Entry> entries = new Listing(store, StoreMachine.RESERVED).entries();
+        final boolean isBarred = entries.stream().anyMatch(entry -> entry.key().equals(StoreMachine.BARRIER));
+        final List<LockRequest> requests = new ArrayList<>();
+        entries.stream()
+                .filter(entry -> !entry.session.isEmpty())
+                .sorted(Comparator.comparing((Entry entry) -> DistributedLock.nameOf(entry.key()))
+                        .thenComparingLong(Entry::revision))
+                .forEachOrdered(entry -> {
+                    final String lock = DistributedLock.nameOf(entry.key());
+                    final boolean isFirst =
+                            requests.isEmpty() || !requests.getLast().lock.equals(lock);
+                    requests.add(
+                            new LockRequest(lock, isFirst && !isBarred, entry.revision(), sessionOf(entry.session)));
+                });
+        return requests;
+    }
+
+    /**
+     * Ends a session, and returns whether it existed. Its process learns so at its next renewal. Its locks pass on when it
+     * releases them or its lease expires, so that there are never two holders.
+     */
+    public boolean revoke(final String sessionId) {
+        return store.call(new Request(Op.REVOKE, StoreSession.PREFIX + Store.checkKey(sessionId), 0))
+                        .number()
+                != 0;
+    }
+
+    /**
+     * Creates an empty store, unless it exists. That needs a server on every configured node, and those become the voters.
+     * Servers never do this by themselves, because a first start looks like the loss of all their directories.
+     *
+     * @throws StateLostException if the store is lost but a copy is left, which this method never discards
+     */
+    public void create() {
+        call(new Request(Op.CREATE, "", 0));
+    }
+
+    /**
+     * Continues a lost store from the most recent copy that any server has. Does nothing if the store is intact. Otherwise,
+     * the last writes may be missing, so all clients that have used the store fail. No lock is granted for one lease.
+     *
+     * @throws StateLostException if there is no copy
+     */
+    public void recover() {
+        call(new Request(Op.RECOVER, "", 0));
+    }
+
+    /**
+     * Replaces the voters. Each node to be added must run a server; that of a removed one may be stopped afterwards.
+     *
+     * @throws IllegalArgumentException if there are no nodes
+     */
+    public void changeVoters(final Set<Integer> nodeIds) {
+        if (nodeIds.isEmpty()) {
+            throw new IllegalArgumentException("there must be at least one voter");
+        }
+        call(Request.ofNodes(Op.CHANGE_VOTERS, "", 0, nodeIds));
+    }
+
+    private void call(final Request request) {
+        store.client.pins.incrementAndGet();
+        try {
+            store.call(request);
+        } finally {
+            store.client.pins.decrementAndGet();
+        }
+    }
+
+    /**
+     * Writes the keys of one revision to a file, except those that a session owns. Writes continue meanwhile. The file is
+     * replaced atomically, only this user can read it, and it is on disk when this method returns.
+     *
+     * @return the revision, which includes every write that returned before this call
+     * @throws IOException if the file cannot be written
+     */
+    public long backup(final Path file) throws IOException {
+        final Path directory = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
+        final Path temporary = Files.createTempFile(directory, "." + file.getFileName(), ".tmp");
+        try {
+            final long revision;
+            try (OutputStream raw = Files.newOutputStream(temporary);
+                    DataOutputStream out =
+                            new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(raw, BUFFER_BYTES)))) {
+                revision = writeBackup(out);
+            }
+            sync(temporary);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            sync(directory);
+            return revision;
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    private static void sync(final Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+
+    /** Each page is of the current revision, and follows the changes of the earlier ones. So the duration has no limit. */
+    private long writeBackup(final DataOutputStream out) throws IOException {
+        out.writeInt(StoreMachine.BACKUP_FORMAT);
+        String last = "";
+        long revision = 0;
+        Reply page;
+        do {
+            page = store.call(new Request(Op.LIST, "", Request.ANY, last, Wire.EMPTY));
+            while (!last.isEmpty() && revision < page.number()) {
+                final Reply changes = store.call(new Request(Op.CHANGES, "", revision));
+                for (final Entry change : changes.entries()) {
+                    if (change.revision() <= page.number() && change.key().compareTo(last) <= 0) {
+                        writeEntry(change, out);
+                    }
+                }
+                revision = changes.number();
+            }
+            revision = page.number();
+            for (final Entry entry : page.entries()) {
+                writeEntry(entry, out);
+                last = entry.key();
+            }
+        } while (page.hasMore());
+        out.writeBoolean(false);
+        return revision;
+    }
+
+    private static void writeEntry(final Entry entry, final DataOutputStream out) throws IOException {
+        out.writeBoolean(true);
+        (entry.session.isEmpty() ? entry : Entry.deletion(entry.key(), entry.revision(), "")).write(out);
+    }
+
+    /**
+     * Replaces a store that is lost or not created, and all copies that are left, with a {@linkplain #backup backup}. It
+     * affects clients like {@link #recover}.
+     *
+     * @throws IOException if the file is unreadable or damaged, in which case nothing has changed
+     * @throws GatunException FAILED_OPERATION if the store is intact
+     */
+    public void restore(final Path file) throws IOException {
+        store.client.pins.incrementAndGet();
+        try (InputStream raw = Files.newInputStream(file);
+                InputStream in = new GZIPInputStream(raw, BUFFER_BYTES)) {
+            long offset = 0;
+            for (byte[] part = in.readNBytes(BUFFER_BYTES); part.length > 0; part = in.readNBytes(BUFFER_BYTES)) {
+                store.call(new Request(Op.UPLOAD, "", offset, "", part));
+                offset += part.length;
+            }
+            store.call(new Request(Op.RESTORE, "", offset));
+        } finally {
+            store.client.pins.decrementAndGet();
+        }
+    }
+}
