@@ -167,6 +167,14 @@ public abstract sealed class ServiceClient implements AutoCloseable permits Cfg,
         return client.fd();
     }
 
+    /**
+     * Returns a second file descriptor for the event loop, or -1 if none is needed. With {@code qb_ipc_type: socket}, only this
+     * one becomes readable when the connection is lost.
+     */
+    public final int hangUpFd() {
+        return client.hangUpFd();
+    }
+
     /** Closes the connection and cancels its subscriptions. Idempotent. */
     @Override
     public void close() {

@@ -167,6 +167,11 @@ public final class Session implements Gatun, Mailbox.Provider {
         closeConnections();
     }
 
+    /** Returns whether a mailbox is open, or has not returned from {@link Mailbox.Listener#onClose}. For the test kit. */
+    public boolean hasMailboxes() {
+        return !mailboxes.isEmpty();
+    }
+
     private void closeConnections() {
         loop.close();
         // Another thread may have opened one meanwhile.

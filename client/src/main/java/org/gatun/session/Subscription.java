@@ -212,6 +212,9 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
     private void begin(final P opened) throws CsException {
         try {
             loop.eventPoller.watch(opened.fd());
+            if (opened.hangUpFd() >= 0) {
+                loop.eventPoller.watch(opened.hangUpFd());
+            }
         } catch (final CsException e) {
             opened.close();
             throw e;

@@ -2,10 +2,13 @@ package org.gatun.testkit;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import org.gatun.Gatun;
 import org.gatun.ipc.IpcException;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.function.Executable;
 /** The sessions and programs of one node, from the start of its host until its crash. Thread-safe. */
 final class Application implements SimulatedEndpoint {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+    private static final long EXIT_POLL_NS = 100_000;
     private static final int FIRST_PID = 1;
 
     final MemoryServer server;
@@ -27,6 +31,7 @@ final class Application implements SimulatedEndpoint {
     private final NodeDisk disk;
     private final BiConsumer<String, Throwable> onFailure;
     private final Queue<Gatun> sessions = new ConcurrentLinkedQueue<>();
+    private final Map<Gatun, Integer> pids = new ConcurrentHashMap<>();
     private final Queue<Thread> programs = new ConcurrentLinkedQueue<>();
     private final AtomicInteger nextPid = new AtomicInteger(FIRST_PID);
 
@@ -39,7 +44,7 @@ final class Application implements SimulatedEndpoint {
 
         @Override
         public boolean isClosed() {
-            return server.hasCrashed();
+            return server.isDead(pid);
         }
 
         @Override
@@ -69,7 +74,29 @@ final class Application implements SimulatedEndpoint {
         final Connector process = new SimulatedProcess(server, disk, nextPid.getAndIncrement());
         final Gatun session = Session.start(process, server::newPoller, timeout, isPolledByCaller);
         sessions.add(session);
+        pids.put(session, process.pid());
         return session;
+    }
+
+    /** Kills the process of a session, and returns false if that is not one of this application. */
+    boolean kill(final Gatun session) {
+        final Integer pid = pids.get(session);
+        if (pid == null) {
+            return false;
+        }
+        server.kill(pid);
+        disk.onKill();
+        session.close();
+        // A mailbox's own thread may have been the first to notice.
+        final long startNs = System.nanoTime();
+        while (((Session) session).hasMailboxes()) {
+            if (System.nanoTime() - startNs > EXIT_TIMEOUT.toNanos()) {
+                throw new AssertionError("a listener of the killed process on node " + node + " does not return");
+            }
+            LockSupport.parkNanos(EXIT_POLL_NS);
+        }
+        server.onExit(pid);
+        return true;
     }
 
     void run(final Executable program) {

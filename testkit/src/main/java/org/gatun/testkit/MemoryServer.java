@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -39,6 +40,11 @@ final class MemoryServer implements ClientServer {
     private final Map<String, Integer> services = new HashMap<>();
     /** The connections that the engine has not closed, by their stand-in for a file descriptor. */
     private final Map<Integer, Connection> connections = new LinkedHashMap<>();
+
+    /** The processes that have been killed. Read without the monitor. */
+    private final Set<Integer> killed = ConcurrentHashMap.newKeySet();
+    /** Those of {@link #killed} that have stopped running. */
+    private final Set<Integer> exited = ConcurrentHashMap.newKeySet();
 
     private @Nullable ClientRequestDispatcher dispatcher;
     private int lastFd;
@@ -122,6 +128,21 @@ final class MemoryServer implements ClientServer {
         notifyAll();
     }
 
+    /** Ends the access of one process for good. The engine notices nothing until {@link #onExit}. */
+    synchronized void kill(final int pid) {
+        killed.add(pid);
+        connections.values().stream().filter(open -> open.pid == pid).forEach(Connection::close);
+    }
+
+    void onExit(final int pid) {
+        exited.add(pid);
+        wakeEngine.run();
+    }
+
+    boolean isDead(final int pid) {
+        return hasCrashed || killed.contains(pid);
+    }
+
     boolean hasCrashed() {
         return hasCrashed;
     }
@@ -140,7 +161,7 @@ final class MemoryServer implements ClientServer {
     synchronized ClientChannels connect(final String service, final int pid) throws IpcException {
         final String operation = "connect to service " + service + " of a simulated engine";
         final Integer serviceId = services.get(service);
-        if (serviceId == null) {
+        if (serviceId == null || isDead(pid)) {
             throw new IpcException(operation, -LinuxAbi.ECONNREFUSED);
         }
         final Connection connection = new Connection(serviceId, ++lastFd, pid);
@@ -253,6 +274,9 @@ final class MemoryServer implements ClientServer {
         }
 
         private boolean hasWork() {
+            if (killed.contains(pid)) {
+                return exited.contains(pid);
+            }
             return isClosed || accepted == PENDING || flowControl == 0 && !requests.isEmpty();
         }
 
@@ -283,6 +307,11 @@ final class MemoryServer implements ClientServer {
         @Override
         public int pid() {
             return pid;
+        }
+
+        @Override
+        public BooleanSupplier exitCheck() {
+            return () -> exited.contains(pid);
         }
 
         @Override
@@ -418,7 +447,7 @@ final class MemoryServer implements ClientServer {
         public int peekEvent(final int timeoutMs) {
             synchronized (MemoryServer.this) {
                 await(this::isReadable, timeoutMs);
-                if (events.isEmpty() || hasCrashed) {
+                if (events.isEmpty() || isDead(pid)) {
                     return isClosed ? -LinuxAbi.ENOTCONN : -LinuxAbi.EAGAIN;
                 }
                 return (int) events.element().byteSize();

@@ -25,6 +25,11 @@ final class NodeDisk {
         set(state == State.HUNG ? State.WORKING : state);
     }
 
+    /** Fails the blocked writes of a killed process. */
+    synchronized void onKill() {
+        notifyAll();
+    }
+
     /** See {@link org.gatun.spi.DiskGate#beforeWrite}. */
     synchronized void beforeWrite(final BooleanSupplier hasCrashed) throws IOException {
         try {

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.gatun.Gatun;
 import org.gatun.sim.cluster.SimCluster;
 import org.gatun.sim.cluster.SimHost;
 import org.gatun.sim.cluster.SimObserver;
@@ -186,6 +187,12 @@ final class Simulation {
             } finally {
                 application.stop();
             }
+        }
+    }
+
+    void kill(final Gatun connection) {
+        if (applications.values().stream().noneMatch(application -> application.kill(connection))) {
+            throw new IllegalArgumentException("the connection is not one of a running node of this cluster");
         }
     }
 

@@ -119,6 +119,17 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         simulation().crash(check(node));
     }
 
+    /**
+     * Kills the process of one connection, like {@code kill -9}. The connection is closed without leaving its groups or
+     * releasing its locks. Unlike after a {@link #crash}, the engine can prove the exit, so the locks pass on at once. No
+     * {@linkplain #run program} is interrupted.
+     *
+     * @throws IllegalArgumentException if the connection is not from this cluster, or its node has crashed since
+     */
+    public void kill(final Gatun connection) {
+        simulation().kill(connection);
+    }
+
     /** Restarts a node's host, after a {@link #crash} if it is running. The test must then start its application again. */
     public void restart(final int node) {
         crash(node);

@@ -37,7 +37,7 @@ class MailboxTest {
 
         @Override
         public void onView(final View view) {
-            if (!mailbox.offer(new Member(self().nodeId(), 1, 2), new byte[0])) {
+            if (!mailbox.offer(new Member(self().nodeId(), 1, 2), new byte[0]) && mailbox.isConnected()) {
                 events.add("refused in a view");
             }
             views.add(view);
@@ -121,6 +121,26 @@ class MailboxTest {
         cluster.crash(1);
 
         cluster.await(() -> last.views.stream().anyMatch(view -> view.left().equals(many)));
+    }
+
+    @Test
+    void shouldProveOnlyExitOfKilledProcess() {
+        final Recorder remote = open(cluster.connect(2));
+        final Recorder local = open(cluster.connect(1));
+        final Gatun process = cluster.connect(1);
+        final Recorder victim = open(process);
+        open(cluster.connect(1)).mailbox.close();
+        open(cluster.connect(3));
+        cluster.restartEngine(1);
+        cluster.crash(3);
+        cluster.await(() -> local.mailbox.isConnected() && victim.mailbox.isConnected());
+        expect(remote, victim.send(remote, "alive"));
+
+        cluster.kill(process);
+
+        assertTrue(victim.events.contains("close false"));
+        expect(remote, "exit " + victim.self().incarnation());
+        expect(local, "exit " + victim.self().incarnation());
     }
 
     @Test

@@ -60,7 +60,7 @@ public final class Engine implements EngineControl {
     private final MembershipHistory history;
 
     private final ServiceManager services;
-    private final CpgService cpg = new CpgService();
+    private final CpgService cpg;
     private final StatisticsMap statistics = new StatisticsMap();
     private final LiveConfiguration live;
 
@@ -96,6 +96,7 @@ public final class Engine implements EngineControl {
         final TotemParameters parameters = configuration.totem().parameters();
         final GatunSettings gatun = configuration.gatun();
         final RingOptions options = environment.ringOptions();
+        cpg = new CpgService(options.exitNotice());
         transport = environment.transport();
         final ClientServer clients = environment.clients();
         final RingCounters ringCounters = new RingCounters();
@@ -106,7 +107,8 @@ public final class Engine implements EngineControl {
         });
         final DutyCycleTracker cycles = new DutyCycleTracker(ringCounters);
         history = new MembershipHistory(transport.knetLinks());
-        final RingEventLogger ringLog = new RingEventLogger(this::ringParameters, history, this::onRingInstalled);
+        final RingEventLogger ringLog =
+                new RingEventLogger(this::ringParameters, history, this::onRingInstalled, cpg::onExitNotice);
 
         final GroupLayer groups = new GroupLayer(options.arena(), parameters.nodeId(), parameters.netMtu());
         final DeliveryQueue deliveries = new DeliveryQueue(groups, clients, environment::onConfigurationChange);

@@ -70,6 +70,11 @@ public interface ClientChannels {
     /** Returns a file descriptor that is readable while events are pending. */
     int fd();
 
+    /** Returns a file descriptor that becomes readable when the engine disconnects, or -1 if {@link #fd} does. */
+    default int hangUpFd() {
+        return -1;
+    }
+
     /** Returns whether the engine has closed the connection or crashed. Thread-safe. */
     boolean isPeerClosed();
 

@@ -90,6 +90,11 @@ public final class IpcClient implements AutoCloseable {
         return isClosed.get() ? -1 : channels.fd();
     }
 
+    /** See {@link ClientChannels#hangUpFd}. Returns -1 after {@link #close}. */
+    public int hangUpFd() {
+        return isClosed.get() ? -1 : channels.hangUpFd();
+    }
+
     /**
      * Returns whether the engine is running and has not closed the connection. Events may still be pending if it has.
      * Thread-safe.

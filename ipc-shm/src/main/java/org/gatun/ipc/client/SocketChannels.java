@@ -152,6 +152,11 @@ final class SocketChannels implements ClientChannels {
     }
 
     @Override
+    public int hangUpFd() {
+        return setupSocket.fd;
+    }
+
+    @Override
     public boolean isPeerClosed() {
         return setupSocket.isPeerClosed();
     }

@@ -1,11 +1,22 @@
 package org.gatun.ipc.server;
 
 import java.lang.foreign.MemorySegment;
+import java.util.function.BooleanSupplier;
 
 /** A connected client, as seen by a service: an {@link IpcConnection} or a simulated one. Not thread-safe. */
 public interface ClientSession {
     /** Returns the process id from the peer credentials, or 0 if the client is in another PID namespace. */
     int pid();
+
+    /** Returns whether the client is known to run in the engine's own process. */
+    default boolean isInEngineProcess() {
+        return false;
+    }
+
+    /** Returns a test that is true only if the client's process has exited. It does not block, and outlives the session. */
+    default BooleanSupplier exitCheck() {
+        return () -> false;
+    }
 
     /** Returns the user id from the peer credentials. */
     int uid();

@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.queue.MappedMemoryFaults;
 import org.gatun.ipc.transport.HandshakeMessages;
@@ -12,6 +13,7 @@ import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.memory.SegmentView;
 
 /**
@@ -75,6 +77,16 @@ public abstract class IpcConnection implements ClientSession {
     @Override
     public final int pid() {
         return peer.pid();
+    }
+
+    @Override
+    public final boolean isInEngineProcess() {
+        return peer.pid() == ProcessSyscalls.getpid();
+    }
+
+    @Override
+    public final BooleanSupplier exitCheck() {
+        return peer::hasExited;
     }
 
     @Override

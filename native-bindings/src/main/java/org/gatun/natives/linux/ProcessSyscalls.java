@@ -18,6 +18,8 @@ import org.gatun.natives.link.CFunction;
  */
 public final class ProcessSyscalls {
     private static final int BUFFER_SIZE = 65_536;
+    /** The same on x86-64 and aarch64. glibc has a wrapper only from 2.36. */
+    private static final int SYS_PIDFD_OPEN = 434;
 
     private static final CFunction GETPID = Libc.function("getpid");
     private static final CFunction GETUID = Libc.function("getuid");
@@ -25,6 +27,7 @@ public final class ProcessSyscalls {
     private static final CFunction GETGID = Libc.function("getgid");
     private static final CFunction GETEGID = Libc.function("getegid");
     private static final CFunction KILL = Libc.function("kill");
+    private static final CFunction PIDFD_OPEN = Libc.function("syscall");
     private static final CFunction GETPWNAM_R = Libc.function("getpwnam_r");
     private static final CFunction GETGRNAM_R = Libc.function("getgrnam_r");
     private static final CFunction PRCTL = Libc.function("prctl");
@@ -69,6 +72,11 @@ public final class ProcessSyscalls {
      */
     public static int kill(final int pid, final int signal) {
         return Libc.result((int) KILL.call(pid, signal));
+    }
+
+    /** Calls {@code pidfd_open(2)}. Returns a descriptor that is readable once the process has exited, or -errno (ESRCH, ENOSYS). */
+    public static int pidfdOpen(final int pid) {
+        return Libc.result((int) PIDFD_OPEN.call(SYS_PIDFD_OPEN, pid, 0));
     }
 
     /**

@@ -27,6 +27,14 @@ class ProcessSyscallsTest {
     }
 
     @Test
+    void shouldOpenADescriptorOnlyForAnExistingProcess() {
+        final int descriptor = ProcessSyscalls.pidfdOpen(ProcessSyscalls.getpid());
+        assertTrue(descriptor >= 0, "errno=" + -descriptor);
+        FileSyscalls.close(descriptor);
+        assertEquals(-LinuxAbi.ESRCH, ProcessSyscalls.pidfdOpen(Integer.MAX_VALUE));
+    }
+
+    @Test
     void shouldFindUsersAndGroupsByName() {
         assertEquals(0, ProcessSyscalls.userId("root"));
         assertEquals(0, ProcessSyscalls.groupId("root"));

@@ -1,6 +1,7 @@
 package org.gatun.engine.runtime.stats;
 
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.model.TotemParameters;
@@ -24,6 +25,7 @@ public final class RingEventLogger implements RingEventListener {
     private final MembershipHistory history;
     private final Supplier<TotemParameters> parameters;
     private final Runnable onRingInstalled;
+    private final Consumer<byte[]> onExitNotice;
     private final RateLimiter badFrameLimit = new RateLimiter();
     private long badFrames;
 
@@ -32,11 +34,14 @@ public final class RingEventLogger implements RingEventListener {
      *
      * @param parameters supplies the current ring parameters
      * @param onRingInstalled called for each new membership, before it is logged
+     * @param onExitNotice called with the hash of each valid exit notice
      */
     public RingEventLogger(
             final Supplier<TotemParameters> parameters,
             final MembershipHistory history,
-            final Runnable onRingInstalled) {
+            final Runnable onRingInstalled,
+            final Consumer<byte[]> onExitNotice) {
+        this.onExitNotice = onExitNotice;
         this.parameters = parameters;
         this.history = history;
         this.onRingInstalled = onRingInstalled;
@@ -138,7 +143,8 @@ public final class RingEventLogger implements RingEventListener {
     }
 
     @Override
-    public void memberExited(final int nodeId) {
+    public void memberExited(final int nodeId, final byte[] noticeHash) {
+        onExitNotice.accept(noticeHash);
         history.onMemberExited(nodeId);
         LOG.info(
                 LogMarkers.NOTICE,

@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.MailboxMessages;
@@ -13,10 +14,10 @@ import org.gatun.ipc.message.MailboxMessages;
  * end of an empty MULTICAST (see {@link CpgExecMessages}), where C corosync does not read it.
  * <pre>
  *  offset  size  field  type  meaning
- *     184     4  type   u32   1: message
- *     192     8  from   u64   the incarnation of the sender
+ *     184     4  type   u32   1: message; 2: exit; 3: commitment (see {@link MailboxExits})
+ *     192     8  from   u64   the incarnation of the sender, or of the mailbox whose process has exited
  *     200     8  to     u64   the incarnation of the addressee, or 0 for all mailboxes
- *     208     n  data         extends to the end of the message
+ *     208     n  data         the message or the commitment; extends to the end
  * </pre>
  * Forwarding does not allocate. Not thread-safe.
  */
@@ -27,6 +28,8 @@ final class CpgMailboxes {
     private static final int DATA = 208;
 
     private static final int MESSAGE = 1;
+    private static final int EXIT = 2;
+    private static final int COMMITMENT = 3;
 
     private final ServiceContext context;
     private final GroupTable groups;
@@ -57,8 +60,23 @@ final class CpgMailboxes {
             return true;
         }
         beginMulticast(MESSAGE, from.group, from.incarnation, to);
-        return context.multicast(
-                CpgExecMessages.MULTICAST, TYPE, MessageKind.AGREED, head, request.segment(), data, length);
+        return multicast(request.segment(), data, length);
+    }
+
+    /** Reports that the process of a mailbox has exited, and returns false if the send queue is full. */
+    boolean sendExit(final CpgGroup group, final long incarnation) {
+        beginMulticast(EXIT, group, incarnation, MailboxMessages.ALL);
+        return multicast(head.segment(), 0, 0);
+    }
+
+    /** Announces that the exit notice with this commitment will also prove the exit of a mailbox's process. */
+    void sendCommitment(final CpgConnection mailbox, final MemorySegment commitment) {
+        beginMulticast(COMMITMENT, mailbox.group, mailbox.incarnation, MailboxMessages.ALL);
+        multicast(commitment, 0, ExitNotice.COMMITMENT_LENGTH);
+    }
+
+    private boolean multicast(final MemorySegment data, final long offset, final int length) {
+        return context.multicast(CpgExecMessages.MULTICAST, TYPE, MessageKind.AGREED, head, data, offset, length);
     }
 
     void onMulticast(final MessageReader message, final int nodeId) {
@@ -67,10 +85,28 @@ final class CpgMailboxes {
         if (group == null || length > MailboxMessages.DATA_MAX) {
             return;
         }
-        if (message.getInt(TYPE) == MESSAGE) {
-            group.traffic.record(length, true, context.timers().nowNs());
-            beginEvent(MailboxMessages.MESSAGE_EVENT, nodeId, message.getLong(FROM), length);
-            deliver(group, message.getLong(TO), message.segment(), message.offsetOf(DATA), length);
+        final long from = message.getLong(FROM);
+        switch (message.getInt(TYPE)) {
+            case MESSAGE -> {
+                group.traffic.record(length, true, context.timers().nowNs());
+                beginEvent(MailboxMessages.MESSAGE_EVENT, nodeId, from, length);
+                deliver(group, message.getLong(TO), message.segment(), message.offsetOf(DATA), length);
+            }
+            case EXIT -> {
+                beginEvent(MailboxMessages.EXIT_EVENT, nodeId, from, 0);
+                deliver(group, MailboxMessages.ALL, event.segment(), 0, 0);
+            }
+            case COMMITMENT -> {
+                final CpgGroupMember member = group.find(nodeId, MailboxMessages.pid(from));
+                if (member != null && member.incarnation() == from && length == ExitNotice.COMMITMENT_LENGTH) {
+                    final byte[] commitment = new byte[length];
+                    message.getBytes(DATA, commitment, length);
+                    groups.commitments.put(member, commitment);
+                }
+            }
+            default -> {
+                // A later release may add types.
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.srp.state.LatencyHistogram;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
@@ -37,6 +38,7 @@ public final class CpgService extends Service {
 
     private static final Logger LOGGER = Loggers.get("CPG");
 
+    private final byte[] commitment;
     private final GroupTable groups = new GroupTable();
     private final CpgIterations iterations = new CpgIterations(groups);
     private final DeliveryLatencySampler times = new DeliveryLatencySampler();
@@ -55,11 +57,19 @@ public final class CpgService extends Service {
     private CpgSender sender;
     private CpgDatagrams datagrams;
     private CpgMailboxes mailboxes;
+    private MailboxExits exits;
     private BlockingTaskExecutor background;
     private long connectionCount;
 
+    /** Creates the service of an engine that sends no exit notice. */
     public CpgService() {
+        this(null);
+    }
+
+    /** Creates the service of an engine with this exit notice, which may be {@code null}. */
+    public CpgService(final ExitNotice notice) {
         super(ID, "cpg", "corosync cluster closed process group service v1.01", "cpg");
+        commitment = notice == null ? null : notice.commitment();
     }
 
     @Override
@@ -71,6 +81,7 @@ public final class CpgService extends Service {
         sender = new CpgSender(context, times);
         datagrams = new CpgDatagrams(context, groups);
         mailboxes = new CpgMailboxes(context, groups);
+        exits = new MailboxExits(context, groups, mailboxes, commitment);
         final ProcessListSync exchange = new ProcessListSync(context, groups, notifier);
         final CpgDelivery delivery = new CpgDelivery(context, groups, gate, notifier, exchange, times);
         context.onSynchronisation(exchange);
@@ -124,6 +135,18 @@ public final class CpgService extends Service {
         return nodeId != 0 ? nodeId : groups.firstNodeIn(name);
     }
 
+    /** Reports the exit of the mailboxes that ran in the process of an engine, given the hash of its exit notice. */
+    public void onExitNotice(final byte[] hash) {
+        exits.onExitNotice(hash);
+    }
+
+    @Override
+    public void membershipChanged(final int[] left, final int[] joined) {
+        if (joined.length > 0) {
+            exits.announceAll();
+        }
+    }
+
     @Override
     public void ringEnded() {
         notifier.ringEnded();
@@ -166,6 +189,7 @@ public final class CpgService extends Service {
         final CpgGroup group = connection.group;
         if (connection.canSend()) {
             sender.leaveReliably(group, connection.pid);
+            exits.onLost(connection);
         }
         connection.leaveCompleted();
         if (group != null) {
@@ -202,6 +226,7 @@ public final class CpgService extends Service {
             final CpgGroup group = groups.intern(request, CpgMessages.REQUEST_GROUP);
             connection.joinStarted(group, pid, incarnation, request.getInt(CpgMessages.JOIN_FLAGS));
             connection.isMailbox = isMailbox;
+            exits.announce(connection);
         }
         return error;
     }

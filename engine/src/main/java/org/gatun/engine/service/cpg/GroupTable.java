@@ -3,6 +3,7 @@ package org.gatun.engine.service.cpg;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,6 +18,8 @@ import org.gatun.ipc.message.Marshal;
 final class GroupTable {
     /** The processes of all groups, sorted by {@link CpgGroupMember#compare} and then by insertion. Read-only. */
     final List<CpgGroupMember> processes = new ArrayList<>();
+    /** For each mailbox that runs in the process of its engine, the commitment to that engine's exit notice. */
+    final Map<CpgGroupMember, byte[]> commitments = new LinkedHashMap<>();
 
     /** Not a hash table, in which a client could slow down other groups by choosing names that collide with theirs. */
     private final Map<ByteBuffer, CpgGroup> groups = new TreeMap<>();
@@ -84,6 +87,7 @@ final class GroupTable {
     /** Removes a process, and also its group if nothing else refers to it. */
     void remove(final CpgGroupMember process) {
         processes.remove(process);
+        commitments.remove(process);
         process.group().processes.remove(process);
         releaseIfUnused(process.group());
     }

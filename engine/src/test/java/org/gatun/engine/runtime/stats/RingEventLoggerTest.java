@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RingEventLoggerTest {
     private final TotemParameters parameters = new TotemParametersBuilder(2).build(7);
     private final RingEventLogger ringLog =
-            new RingEventLogger(() -> parameters, new MembershipHistory(null), () -> {});
+            new RingEventLogger(() -> parameters, new MembershipHistory(null), () -> {}, _ -> {});
 
     @Test
     void shouldLogMembershipWithIdAndFields() {

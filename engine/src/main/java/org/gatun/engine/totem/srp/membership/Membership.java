@@ -361,7 +361,7 @@ public final class Membership {
     public void onExitNotice(final byte[] noticeHash, final long nowNs) {
         final int nodeId = detector.takeCommitment(noticeHash);
         if (nodeId != 0 && nodeId != ring.myId && usesLinkState() && detector.onExit(nodeId)) {
-            ring.trace.memberExited(nodeId);
+            ring.trace.memberExited(nodeId, noticeHash);
             if (!applyExclusions(GatherReason.MEMBER_EXITED, nowNs)
                     && ring.newMembers().contains(nodeId)) {
                 enterGather(GatherReason.MEMBER_EXITED, nowNs);

@@ -52,8 +52,8 @@ public interface RingEventListener {
      */
     default void badFrame(int length) {}
 
-    /** Reports a valid exit notice. The member is excluded without waiting for any timeout. */
-    default void memberExited(final int nodeId) {}
+    /** Reports a valid exit notice, whose hash must not be kept. The member is excluded without waiting for any timeout. */
+    default void memberExited(final int nodeId, final byte[] noticeHash) {}
 
     /** Reports that no working ring has replaced the lost one in time, so that this node forms a ring of its own. */
     default void fencingDeadlineExpired() {}
