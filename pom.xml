@@ -35,8 +35,8 @@
     <module>client</module>
     <module>replica</module>
     <module>embedded</module>
-    <module>testkit</module>
     <module>coordination</module>
+    <module>testkit</module>
     <module>examples</module>
     <module>tools</module>
     <module>bench</module>
@@ -223,7 +223,7 @@
                   </annotationProcessorPaths>
                   <compilerArgs combine.children="append">
                     <arg>-Xdoclint:all/protected,-missing</arg>
-                    <arg>-Xdoclint/package:org.gatun,org.gatun.client,org.gatun.embedded,org.gatun.testkit</arg>
+                    <arg>-Xdoclint/package:org.gatun,org.gatun.client,org.gatun.coordination,org.gatun.embedded,org.gatun.testkit</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>

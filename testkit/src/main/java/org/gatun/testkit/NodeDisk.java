@@ -14,10 +14,23 @@ final class NodeDisk {
     }
 
     private State state = State.WORKING;
+    private boolean hasFailedWrite;
+
+    synchronized State state() {
+        return state;
+    }
 
     synchronized void set(final State next) {
         state = next;
         notifyAll();
+    }
+
+    /** Ends the fault, and returns whether a write has failed since the last repair. */
+    synchronized boolean repair() {
+        set(State.WORKING);
+        final boolean hadFailedWrite = hasFailedWrite;
+        hasFailedWrite = false;
+        return hadFailedWrite;
     }
 
     /** Ends a hang, and with it the waiting writes. Call after the host has crashed. */
@@ -44,6 +57,7 @@ final class NodeDisk {
             throw new CancellationException("the host has crashed");
         }
         if (state == State.FAILED) {
+            hasFailedWrite = true;
             throw new IOException("No space left on device (TestCluster.failDisk)");
         }
     }

@@ -161,6 +161,12 @@ final class Simulation {
         return disks.computeIfAbsent(node, _ -> new NodeDisk());
     }
 
+    /** Returns whether a node's engine runs and its disk works. */
+    boolean isHealthy(final int node) {
+        return disk(node).state() == NodeDisk.State.WORKING
+                && call(() -> cluster.host(node).runs());
+    }
+
     void partition(final Set<Integer> side) {
         final List<Fault.Path> paths =
                 Fault.paths(cluster.plan().nodes(), (from, to) -> side.contains(from) != side.contains(to));
@@ -253,11 +259,10 @@ final class Simulation {
         }
     }
 
-    /** Stops the engines and the applications, and throws the first failure of any. */
+    /** Stops the engines and the applications. */
     void close() {
         tasks.add(() -> isClosed = true);
         terminated.join();
         applications.values().forEach(Application::stop);
-        throwIfFailed();
     }
 }

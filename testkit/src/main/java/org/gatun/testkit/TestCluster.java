@@ -1,8 +1,12 @@
 package org.gatun.testkit;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -10,13 +14,15 @@ import java.util.stream.IntStream;
 import org.gatun.Gatun;
 import org.gatun.GatunBuilder;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * A JUnit extension that gives each test a new cluster in this JVM. The engines and the library are the production
+ * A JUnit extension that runs a cluster in this JVM. The engines and the library are the production
  * ones, on a simulated network. They need no privileges, sockets or native code, and run on any operating system.
  * {@snippet :
  * @RegisterExtension
@@ -29,7 +35,11 @@ import org.junit.jupiter.api.function.Executable;
  * }
  * }
  *
- * <p>The nodes are numbered from 1 and have one vote each. They are in one ring when the test begins. Each
+ * <p>With an instance field, each test has a new cluster. With a static field, or one test instance for the class, the cluster
+ * runs from before the first {@code BeforeAll} method until after the last {@code AfterAll} method. That suits Spring's
+ * beans. Its tests then share the data, the connections, and any fault that they do not end.
+ *
+ * <p>The nodes are numbered from 1 and have one vote each. They are in one ring when the cluster starts. Each
  * connection is a process of its own, so a node can have several members in a group. As in a container, the process ids
  * of a node count from 1, and do so again after a {@link #restart}.
  *
@@ -40,16 +50,19 @@ import org.junit.jupiter.api.function.Executable;
  * <p>The engines print nothing, and a failed test has their last log lines as a suppressed exception. With the system
  * property {@code gatun.testkit.log=true}, they log through SLF4J instead.
  *
- * <p>Methods throw {@link IllegalArgumentException} for an unknown node, and {@link IllegalStateException} outside a
- * test and its {@code BeforeEach} and {@code AfterEach} methods. Thread-safe, but tests that run concurrently need
- * separate instances.
+ * <p>Methods throw {@link IllegalArgumentException} for an unknown node, and {@link IllegalStateException} while the
+ * cluster does not run. Thread-safe.
  */
-public final class TestCluster implements BeforeEachCallback, AfterEachCallback {
+public final class TestCluster implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     private static final int NODES_MAX = 32;
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration AWAIT_INTERVAL = Duration.ofMillis(2);
+    private static final Duration DEFAULT_LEASE = Duration.ofSeconds(4);
 
     private final int size;
+    private final Map<String, Duration> leasesByStore = new LinkedHashMap<>();
+    private final List<StoreServers> stores = new CopyOnWriteArrayList<>();
+
     private volatile @Nullable Simulation simulation;
 
     /**
@@ -64,8 +77,31 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         size = nodes;
     }
 
+    /** Adds a store like {@link #withStore(String, Duration)}, with a lease of four seconds. */
+    public TestCluster withStore(final String name) {
+        return withStore(name, DEFAULT_LEASE);
+    }
+
     /**
-     * Opens a new connection to a node's engine. It is closed when the node crashes or the test ends.
+     * Makes the cluster start with an empty {@link org.gatun.coordination.Store}, and returns this extension. Each node runs a
+     * server with a temporary directory, which starts again after {@link #restart} and {@link #repairDisk}. The servers load
+     * RocksDB's native library, so pass {@code --enable-native-access=ALL-UNNAMED} to the JVM.
+     *
+     * @param lease see {@link org.gatun.coordination.StoreServer.Options#withLease}. It runs in real time, which faults do not
+     *     skip: the lock of a node that has crashed or is cut off passes on only after this time. A busy machine or a breakpoint can
+     *     make a short lease expire
+     * @throws IllegalStateException if the cluster runs already
+     */
+    public synchronized TestCluster withStore(final String name, final Duration lease) {
+        if (simulation != null) {
+            throw new IllegalStateException("the cluster runs already: call withStore in the initializer of its field");
+        }
+        leasesByStore.put(Objects.requireNonNull(name), Objects.requireNonNull(lease));
+        return this;
+    }
+
+    /**
+     * Opens a new connection to a node's engine. It is closed when the node crashes or the cluster stops.
      *
      * @throws IllegalStateException if the node has crashed
      * @throws org.gatun.GatunException as {@link Gatun#connect()} does, if the engine is paused or stopped
@@ -82,7 +118,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
     /**
      * Starts a program, such as a {@code main} method, on a new thread. On that thread and those that it starts,
      * {@link Gatun#connect()} connects to the given node; on any other, to the real engine of this host. The thread is
-     * interrupted when the node crashes or the test ends, and must then exit within ten
+     * interrupted when the node crashes or the cluster stops, and must then exit within ten
      * seconds. An earlier exception fails the test.
      *
      * @throws IllegalStateException if the node has crashed
@@ -117,6 +153,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
      */
     public void crash(final int node) {
         simulation().crash(check(node));
+        stores.forEach(store -> store.stop(node));
     }
 
     /**
@@ -134,6 +171,11 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
     public void restart(final int node) {
         crash(node);
         simulation().boot(node);
+        startServers(node);
+    }
+
+    private void startServers(final int node) {
+        stores.forEach(store -> store.startIfPossible(node));
     }
 
     /**
@@ -144,6 +186,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
      */
     public void restartEngine(final int node) {
         simulation().restartEngine(check(node));
+        startServers(node);
     }
 
     /**
@@ -163,6 +206,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
      */
     public void resume(final int node) {
         simulation().resume(check(node));
+        startServers(node);
     }
 
     /**
@@ -181,9 +225,12 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         simulation().disk(check(node)).set(NodeDisk.State.FAILED);
     }
 
-    /** Ends a node's disk fault, if it has one. The test must start a failed replica again. */
+    /** Ends a node's disk fault, if it has one. The test must start its own failed replicas again. */
     public void repairDisk(final int node) {
-        simulation().disk(check(node)).set(NodeDisk.State.WORKING);
+        if (simulation().disk(check(node)).repair()) {
+            stores.forEach(store -> store.stop(node));
+        }
+        startServers(node);
     }
 
     /** Waits like {@link #await(BooleanSupplier, Duration)}, for up to 30 seconds. */
@@ -210,34 +257,74 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         }
     }
 
-    /** Starts the cluster. Called by JUnit. */
+    /** Starts the cluster of a class. Called by JUnit. */
     @Override
-    public synchronized void beforeEach(final ExtensionContext context) {
+    public void beforeAll(final ExtensionContext context) {
+        start(context);
+    }
+
+    /** Starts the cluster, unless it runs for the whole class. Called by JUnit. */
+    @Override
+    public void beforeEach(final ExtensionContext context) {
+        start(context);
+    }
+
+    /** Fails the test if a program or an engine has failed, and stops the cluster if it is the test's own. Called by JUnit. */
+    @Override
+    public void afterEach(final ExtensionContext context) {
+        finish(context);
+    }
+
+    /** Stops the cluster of a class. Called by JUnit. */
+    @Override
+    public void afterAll(final ExtensionContext context) {
+        finish(context);
+    }
+
+    private synchronized void start(final ExtensionContext context) {
+        // A lookup also finds the cluster of an enclosing class.
+        if (context.getStore(ExtensionContext.Namespace.GLOBAL).get(this) != null) {
+            return;
+        }
         if (simulation != null) {
-            throw new IllegalStateException("tests that run concurrently cannot share a TestCluster");
+            throw new IllegalStateException("test classes that run concurrently cannot share a TestCluster");
         }
         final Simulation started = new Simulation(size);
-        // JUnit calls afterEach even if this method throws, and only the test that owns the cluster may stop it.
+        // JUnit calls the matching callback even if this method throws.
         context.getStore(ExtensionContext.Namespace.GLOBAL).put(this, started);
         simulation = started;
         started.boot(IntStream.rangeClosed(1, size).toArray());
+        leasesByStore.forEach((name, lease) -> stores.add(new StoreServers(started, name, lease)));
+        IntStream.rangeClosed(1, size).forEach(this::startServers);
+        stores.forEach(StoreServers::create);
     }
 
-    /** Stops the cluster, and fails the test if a program or an engine has failed. Called by JUnit. */
-    @Override
-    public void afterEach(final ExtensionContext context) {
-        final Simulation stopped =
-                context.getStore(ExtensionContext.Namespace.GLOBAL).remove(this, Simulation.class);
-        if (stopped != null) {
-            try {
-                stopped.close();
-                context.getExecutionException().ifPresent(stopped.log::attachTo);
-            } catch (final AssertionError e) {
-                stopped.log.attachTo(e);
-                throw e;
-            } finally {
-                simulation = null;
+    private void finish(final ExtensionContext context) {
+        final ExtensionContext.Store values = context.getStore(ExtensionContext.Namespace.GLOBAL);
+        final Simulation current = values.get(this, Simulation.class);
+        if (current == null) {
+            return;
+        }
+        try {
+            // Unlike a lookup, a removal finds only what this context has started.
+            if (values.remove(this) != null) {
+                stop(current);
             }
+            current.throwIfFailed();
+            context.getExecutionException().ifPresent(current.log::attachTo);
+        } catch (final AssertionError e) {
+            current.log.attachTo(e);
+            throw e;
+        }
+    }
+
+    private void stop(final Simulation current) {
+        try {
+            current.close();
+            stores.forEach(StoreServers::close);
+        } finally {
+            stores.clear();
+            simulation = null;
         }
     }
 
@@ -245,7 +332,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         final Simulation current = simulation;
         if (current == null) {
             throw new IllegalStateException(
-                    "the cluster runs only during a test, and its field needs @RegisterExtension");
+                    "the cluster does not run: its field needs @RegisterExtension, and must be static for use outside a test");
         }
         return current;
     }

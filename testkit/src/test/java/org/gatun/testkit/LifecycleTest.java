@@ -9,6 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.gatun.Gatun;
 import org.gatun.client.CmapValue;
+import org.gatun.coordination.DistributedCounter;
+import org.gatun.coordination.Store;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,10 +46,17 @@ class LifecycleTest {
     }
 
     @Test
-    void shouldGiveEachTestNewClusterAndLeaveNoThread() throws InterruptedException {
+    void shouldRunForOneTestOrOneClassAndLeaveNoThread() throws InterruptedException {
         assertEquals(
                 2,
-                JUnitRun.of(DiscoverySelectors.selectClass(StaticField.class)).getTestsSucceededCount());
+                JUnitRun.of(DiscoverySelectors.selectClass(InstanceField.class)).getTestsSucceededCount());
+        final TestExecutionSummary shared = JUnitRun.of(DiscoverySelectors.selectClass(StaticField.class));
+        assertEquals(
+                List.of(),
+                shared.getFailures().stream()
+                        .map(TestExecutionSummary.Failure::getException)
+                        .toList());
+        assertEquals(3, shared.getTestsSucceededCount());
         for (final Thread thread : Thread.getAllStackTraces().keySet()) {
             if (thread.getName().startsWith("gatun-")) {
                 assertTrue(thread.join(Duration.ofSeconds(30)), thread::getName);
@@ -79,16 +91,46 @@ class LifecycleTest {
 
     static final class StaticField {
         @RegisterExtension
-        static final TestCluster CLUSTER = new TestCluster(1);
+        static final TestCluster CLUSTER = new TestCluster(1).withStore("shop");
+
+        private static DistributedCounter counter;
+
+        @BeforeAll
+        static void open() {
+            counter = Store.open(CLUSTER.connect(1), "shop").counter("tests");
+        }
+
+        @AfterAll
+        static void checkCount() {
+            assertEquals(3, counter.get());
+        }
+
+        @RepeatedTest(2)
+        void shouldCount() {
+            counter.incrementAndGet();
+        }
+
+        @Nested
+        final class Inner {
+            @Test
+            void shouldCount() {
+                counter.incrementAndGet();
+            }
+        }
+    }
+
+    static final class InstanceField {
+        @RegisterExtension
+        final TestCluster cluster = new TestCluster(1);
 
         @RepeatedTest(2)
         void shouldLeaveEverythingOpen() {
-            final Gatun gatun = CLUSTER.connect(1);
+            final Gatun gatun = cluster.connect(1);
             assertTrue(gatun.keys().get("test.key").isEmpty());
             gatun.keys().set("test.key", CmapValue.ofU32(1));
             gatun.join("test", (_, _) -> {});
-            CLUSTER.run(1, () -> Thread.sleep(Long.MAX_VALUE));
-            CLUSTER.pause(1);
+            cluster.run(1, () -> Thread.sleep(Long.MAX_VALUE));
+            cluster.pause(1);
         }
     }
 }
