@@ -17,7 +17,7 @@ enum Contender {
     MIXED("mixed ring", "CG"),
     /** Another build of Gatun; see {@code --baseline}. */
     BASELINE("Gatun, baseline", "G"),
-    /** The engine of this checkout inside each replica's process. Only {@link DurableCommitBenchmark} supports it. */
+    /** The engine of this checkout inside each replica's process. Only a {@link ThreeNodeComparison} supports it. */
     EMBEDDED("Gatun, embedded", "G"),
     /** ZooKeeper servers with Curator clients. Only {@link CoordinationBenchmark} supports it. */
     ZOOKEEPER("ZooKeeper", ""),

@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
         name = "coordination",
         description =
                 "Measures a durable store on three nodes, beside ZOOKEEPER with Curator and ETCD with jetcd: latency, "
-                        + "and the time until a lock passes to a waiter. Needs root.")
+                        + "and the time until a lock passes to a waiter. Servers and clients are separate processes, "
+                        + "except that EMBEDDED has the engine, the server and the client of a node in one. Needs root.")
 public final class CoordinationBenchmark extends ThreeNodeComparison {
     /** Curator asks for 60 s, and the servers grant at most 20 ticks. */
     private static final int ZOOKEEPER_SESSION_S = 40;
@@ -38,6 +39,12 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
     /** The same before an unlock, which is repeated. */
     private static final double UNLOCK_QUEUE_S = 0.025;
 
+    /** Fits into the default quota. */
+    private static final int MAX_MEGABYTES = 240;
+    /** The heap that the default quota needs. It is also about that of {@code zkServer.sh}. */
+    private static final String SERVER_HEAP = "-Xmx1g";
+
+    private static final String SMALL_HEAP = "-Xmx32m";
     private static final int UNLOCKS = 21;
     /** The time that one failure has to itself, before the next is injected. */
     private static final double FAILURE_SPACING_S = 1;
@@ -48,8 +55,10 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
     @Option(names = "--warmup", description = "Warm-up time in seconds, with load on all nodes.")
     private double warmup = 5;
 
-    @Option(names = "--hung-seconds", description = "How long to observe Gatun's hung holder, which keeps its lock.")
-    private double hungSeconds = 10;
+    @Option(
+            names = "--megabytes",
+            description = "The size of the store for KILL_LARGE and SMALL_HEAP, at most " + MAX_MEGABYTES + ".")
+    private int megabytes = 200;
 
     @Option(names = "--etcd", paramLabel = "PROGRAM", description = "The etcd server.")
     private String etcd = "etcd";
@@ -58,10 +67,10 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             names = "--rows",
             split = ",",
             paramLabel = "ROW",
-            description =
-                    "What to measure: the latency of PUT, GET and LOCK, and the hand-over after UNLOCK, KILL (a "
-                            + "client process), KILL_FOLLOWER and KILL_LEADER (a holder that runs Gatun's replica), "
-                            + "KILL_OWN (the replica of the waiter's node), HANG (SIGSTOP) and HOST (a follower's host is cut off and dies).")
+            description = "What to measure: the latency of PUT, GET and LOCK, and the hand-over after UNLOCK, KILL, "
+                    + "KILL_SAME_NODE, HANG (SIGSTOP) and HOST (a follower's host is cut off and dies). "
+                    + "Only GATUN has KILL_LARGE and SMALL_HEAP (a client with 32 MB lists the large store). "
+                    + "The only failures of EMBEDDED are KILL_FOLLOWER and KILL_LEADER.")
     private Set<Row> rows = EnumSet.allOf(Row.class);
 
     private enum Row {
@@ -69,10 +78,12 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
         GET("linearizable get: mean of the three nodes"),
         LOCK("lock and unlock: mean of the three nodes"),
         UNLOCK("holder unlocks"),
-        KILL_FOLLOWER("holder killed: it runs a follower replica"),
-        KILL_LEADER("holder killed: it runs the leader replica"),
-        KILL_OWN("holder killed: it runs the replica of the waiter's node"),
-        KILL("holder killed: it runs no replica"),
+        KILL_FOLLOWER("holder killed with its engine and a follower server"),
+        KILL_LEADER("holder killed with its engine and the leader server"),
+        KILL("holder killed: waiter on another node"),
+        KILL_SAME_NODE("holder killed: waiter on the same node"),
+        KILL_LARGE("holder killed: waiter on the same node; large store"),
+        SMALL_HEAP("a client with a 32 MB heap lists the large store"),
         HANG("holder hangs"),
         HOST("holder's host is dead");
 
@@ -85,18 +96,20 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
 
     /** Creates the command with its defaults. */
     public CoordinationBenchmark() {
-        super(Contender.ZOOKEEPER, Contender.ETCD, Contender.GATUN);
+        super(Contender.ZOOKEEPER, Contender.ETCD, Contender.GATUN, Contender.EMBEDDED);
     }
 
     @Override
     boolean supports(final Contender contender) {
-        return Set.of(Contender.ZOOKEEPER, Contender.ETCD, Contender.GATUN, Contender.BASELINE)
+        return Set.of(Contender.ZOOKEEPER, Contender.ETCD, Contender.GATUN, Contender.EMBEDDED, Contender.BASELINE)
                 .contains(contender);
     }
 
     @Override
     String prepare() {
-        require(seconds > 0 && warmup >= 0 && hungSeconds > 0, "--seconds, --warmup or --hung-seconds is out of range");
+        require(
+                seconds > 0 && warmup >= 0 && megabytes > 0 && megabytes <= MAX_MEGABYTES,
+                "--seconds, --warmup or --megabytes is out of range");
         final List<String> parts = new ArrayList<>(List.of("durable values of " + COMMAND_BYTES + " bytes"));
         if (contenders.contains(Contender.ZOOKEEPER)) {
             parts.add("ZooKeeper " + Info.MAJOR + "." + Info.MINOR + "." + Info.MICRO + ", not encrypted, sessions of "
@@ -105,6 +118,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
         if (contenders.contains(Contender.ETCD)) {
             parts.add("etcd " + etcdVersion() + ", not encrypted, leases of " + ETCD_LEASE_S + " s");
         }
+        parts.add("a large store has " + megabytes + " MB");
         parts.add("JVM options " + jvmOptions);
         parts.add(describeNetwork());
         parts.add(seconds + " s on each node after " + warmup + " s of warm-up");
@@ -128,7 +142,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
 
     @Override
     double loadSeconds() {
-        return 2 * warmup + 3 * NODES * seconds + hungSeconds + MAX_HANDOVER_S;
+        return 2 * warmup + 3 * NODES * seconds + megabytes + MAX_HANDOVER_S;
     }
 
     @Override
@@ -137,7 +151,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
     }
 
     private final class Service extends Nodes {
-        /** The peers' servers, by node id. Gatun's replicas run in the members. */
+        /** By node id. Embedded servers run in the members. */
         private final Map<Integer, LoadProcess> servers = new TreeMap<>();
         /** The clients besides the members, which only hold a lock. */
         private final List<LoadProcess> extraClients = new ArrayList<>();
@@ -156,8 +170,10 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
         void measure() {
             if (cluster == null) {
                 network.hosts().forEach(host -> servers.put(host.index(), startServer(host)));
-            } else {
+            } else if (contender != Contender.EMBEDDED) {
                 cluster.start();
+                network.hosts().forEach(host -> servers.put(host.index(), startServer(host)));
+                servers.values().forEach(LoadProcess::awaitReady);
             }
             network.hosts().forEach(host -> members.put(host.index(), startClient(host.index())));
             members.values().forEach(LoadProcess::awaitReady);
@@ -166,10 +182,19 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             if (rows.contains(Row.UNLOCK)) {
                 unlock();
             }
-            if (cluster != null) {
-                selected(Row.KILL_FOLLOWER, Row.KILL_LEADER, Row.KILL_OWN).forEach(this::killReplica);
+            if (cluster == null) {
+                failTogether(selected(Row.KILL, Row.KILL_SAME_NODE, Row.HANG, Row.HOST));
+            } else if (contender == Contender.EMBEDDED) {
+                selected(Row.KILL_FOLLOWER, Row.KILL_LEADER).forEach(this::killEmbedded);
+            } else {
+                failTogether(selected(Row.KILL, Row.KILL_SAME_NODE));
+                if (!selected(Row.KILL_LARGE, Row.SMALL_HEAP).isEmpty()) {
+                    request(1, "fill " + megabytes * 1_000_000L);
+                    selected(Row.SMALL_HEAP).forEach(this::listInSmallHeap);
+                    failTogether(selected(Row.KILL_LARGE));
+                }
+                failTogether(selected(Row.HANG, Row.HOST));
             }
-            failTogether(selected(Row.KILL, Row.HANG, Row.HOST));
         }
 
         private List<Row> selected(final Row... candidates) {
@@ -181,17 +206,44 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
         }
 
         private LoadProcess startServer(final Host host) {
-            return contender == Contender.ETCD
-                    ? CoordinationServers.etcd(host, network.hosts(), directoryOf(host.index()), etcd)
-                    : CoordinationServers.zooKeeper(host, network.hosts(), directoryOf(host.index()), options);
+            final Path state = directoryOf(host.index());
+            return switch (contender) {
+                case ETCD -> CoordinationServers.etcd(host, network.hosts(), state, etcd);
+                case ZOOKEEPER -> CoordinationServers.zooKeeper(host, network.hosts(), state, optionsWith(SERVER_HEAP));
+                default -> startMember(host.index(), optionsWith(SERVER_HEAP), state);
+            };
+        }
+
+        private List<String> optionsWith(final String heap) {
+            return Stream.concat(options.stream(), Stream.of(heap)).toList();
         }
 
         private LoadProcess startClient(final int nodeId) {
-            final List<String> arguments = List.of(
-                    cluster == null ? contender.name() : Contender.GATUN.name(),
-                    Integer.toString(nodeId),
-                    directoryOf(nodeId).toString());
-            return LoadProcess.java(network.host(nodeId), options, CoordinationMember.class, arguments);
+            return contender == Contender.EMBEDDED
+                    ? startMember(
+                            nodeId,
+                            optionsWith(SERVER_HEAP),
+                            directoryOf(nodeId),
+                            cluster.engine(nodeId).configuration())
+                    : startMember(nodeId, options);
+        }
+
+        private LoadProcess startMember(final int nodeId, final List<String> jvm, final Path... paths) {
+            final List<String> arguments = new ArrayList<>(
+                    List.of(cluster == null ? contender.name() : Contender.GATUN.name(), Integer.toString(nodeId)));
+            Stream.of(paths).forEach(path -> arguments.add(path.toString()));
+            return LoadProcess.java(network.host(nodeId), jvm, CoordinationMember.class, arguments);
+        }
+
+        private void listInSmallHeap(final Row row) {
+            try (LoadProcess client = startMember(1, optionsWith(SMALL_HEAP)).awaitReady()) {
+                final long startNs = System.nanoTime();
+                final long bytes = Long.parseLong(client.request("list").result());
+                if (bytes != megabytes * 1_000_000L) {
+                    throw new IllegalStateException("the list has " + bytes + " bytes");
+                }
+                add(row.text, contender, round, Map.of(Metric.MB_PER_S, bytes * 1e3 / (System.nanoTime() - startNs)));
+            }
         }
 
         private void warmUp(final double warmS) {
@@ -200,8 +252,10 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
         }
 
         private int leader() {
-            return members.keySet().stream()
-                    .filter(nodeId -> Boolean.parseBoolean(request(nodeId, "leads")))
+            final Map<Integer, LoadProcess> asked = cluster == null || servers.isEmpty() ? members : servers;
+            return asked.keySet().stream()
+                    .filter(nodeId -> Boolean.parseBoolean(
+                            asked.get(nodeId).request("leads").result()))
                     .findFirst()
                     .orElseThrow(() -> new IllegalStateException("no node leads"));
         }
@@ -241,32 +295,24 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             add(row.text, contender, round, Map.of(Metric.HANDOVER_MS, samplesMs[UNLOCKS + UNLOCKS / 2]));
         }
 
-        /** Kills a holder that runs its node's replica, and replaces it. The waiter is on a follower. */
-        private void killReplica(final Row row) {
+        /** Kills a holder that runs its node's engine and server, and replaces it. The waiter is on a follower. */
+        private void killEmbedded(final Row row) {
             final int leader = leader();
             final int victim = row == Row.KILL_LEADER ? leader : next(leader);
-            final LoadProcess waiter = row == Row.KILL_OWN ? startClient(victim) : members.get(next(next(leader)));
-            if (row == Row.KILL_OWN) {
-                extraClients.add(waiter);
-                waiter.awaitReady();
-            }
+            final LoadProcess waiter = members.get(next(next(leader)));
             acquire(row, members.get(victim));
             enqueue(row, waiter);
             sleep(QUEUE_S);
             final long sinceNs = System.nanoTime();
             members.get(victim).close();
             add(row.text, contender, round, Map.of(Metric.HANDOVER_MS, handoverMs(row, waiter, sinceNs)));
-            if (extraClients.remove(waiter)) {
-                members.put(victim, waiter);
-            } else {
-                members.put(victim, startClient(victim));
-                members.get(victim).awaitReady();
-            }
+            members.put(victim, startClient(victim));
+            members.get(victim).awaitReady();
             warmUp(warmup / 5);
         }
 
         /**
-         * Injects the failures for which the peers wait out a timeout, so that those waits overlap. Each has its own lock
+         * Injects several failures, so that the waits for their timeouts overlap. Each has its own lock
          * and holder. The dead host is a follower, because a new leader would restart the timeouts of all sessions.
          */
         private void failTogether(final List<Row> failures) {
@@ -276,26 +322,30 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             final int leader = leader();
             final int dead = next(leader);
             final int holderNode = round % 2 == 0 ? leader : next(dead);
-            final LoadProcess waiter = members.get(holderNode == leader ? next(dead) : leader);
+            final int waiterNode = holderNode == leader ? next(dead) : leader;
+            final LoadProcess waiter = members.get(waiterNode);
+            final double leaseMs = leaseMs();
             final Map<Row, LoadProcess> holders = new EnumMap<>(Row.class);
             for (final Row row : failures) {
                 if (row == Row.HOST) {
                     holders.put(row, members.get(dead));
                 } else {
-                    extraClients.add(startClient(holderNode));
+                    extraClients.add(
+                            startClient(row == Row.KILL_SAME_NODE || row == Row.KILL_LARGE ? waiterNode : holderNode));
                     holders.put(row, extraClients.getLast());
                 }
             }
             extraClients.forEach(LoadProcess::awaitReady);
             holders.forEach(this::acquire);
             failures.forEach(row -> enqueue(row, waiter));
+            final int renewalsPerLease = cluster == null ? 3 : 8;
             // A timeout starts with the last renewal, so each round fails at another point between two renewals.
-            sleep(QUEUE_S + renewalS() * (round - 0.5) / rounds);
+            sleep(QUEUE_S + leaseMs / 1e3 / renewalsPerLease * (round - 0.5) / rounds);
             final Map<Row, Long> sinceNs = new EnumMap<>(Row.class);
             holders.forEach((row, holder) -> {
                 sinceNs.put(row, System.nanoTime());
                 switch (row) {
-                    case KILL -> {
+                    case KILL, KILL_SAME_NODE, KILL_LARGE -> {
                         holder.close();
                         sleep(FAILURE_SPACING_S);
                     }
@@ -303,15 +353,20 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
                     default -> killHost(dead);
                 }
             });
-            sinceNs.forEach((row, startNs) -> add(row.text, contender, round, outcome(row, waiter, startNs)));
+            sinceNs.forEach((row, startNs) -> add(
+                    row.text,
+                    contender,
+                    round,
+                    Map.of(Metric.HANDOVER_MS, handoverMs(row, waiter, startNs), Metric.LEASE_MS, leaseMs)));
+            extraClients.forEach(LoadProcess::close);
+            extraClients.clear();
         }
 
-        /** Returns the interval at which an idle client renews its session. Gatun has none. */
-        private double renewalS() {
+        private double leaseMs() {
             return switch (contender) {
-                case ZOOKEEPER -> ZOOKEEPER_SESSION_S / 3.0;
-                case ETCD -> ETCD_LEASE_S / 3.0;
-                default -> 0;
+                case ZOOKEEPER -> ZOOKEEPER_SESSION_S * 1e3;
+                case ETCD -> ETCD_LEASE_S * 1e3;
+                default -> Long.parseLong(request(1, "lease"));
             };
         }
 
@@ -319,17 +374,10 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
         private void killHost(final int nodeId) {
             network.partition(List.of(List.of(next(nodeId), next(next(nodeId)))));
             members.get(nodeId).close();
-            if (cluster == null) {
-                servers.get(nodeId).close();
-            } else {
+            servers.get(nodeId).close();
+            if (cluster != null) {
                 cluster.engine(nodeId).kill();
             }
-        }
-
-        private Map<Metric, Double> outcome(final Row row, final LoadProcess waiter, final long sinceNs) {
-            return row == Row.HANG && cluster != null && !holdsWithin(row, waiter, sinceNs, hungSeconds)
-                    ? Map.of(Metric.NO_HANDOVER_IN_S, hungSeconds)
-                    : Map.of(Metric.HANDOVER_MS, handoverMs(row, waiter, sinceNs));
         }
 
         private static void enqueue(final Row lock, final LoadProcess client) {

@@ -36,10 +36,10 @@ enum Metric {
     NEW_RING_MS(Kind.LATENCY),
     /** The longest time without a commit after a failure. */
     OUTAGE_MS(Kind.LATENCY),
-    /** The time from an unlock or a failure until a waiter on another node has the lock. */
+    /** The time from an unlock or a failure until a waiter has the lock. */
     HANDOVER_MS(Kind.LATENCY),
-    /** How long a waiter was observed without receiving the lock. Such a run has no {@link #HANDOVER_MS}. */
-    NO_HANDOVER_IN_S(Kind.OTHER),
+    /** The lease or session timeout of a lock's holder. */
+    LEASE_MS(Kind.OTHER),
     MEMBERSHIP_CHANGES(Kind.COUNT),
     /** 1 if another node leads after a load than before it. */
     LEADER_CHANGES(Kind.COUNT),

@@ -12,14 +12,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.gatun.bench.coordination.CoordinationClient.Release;
 import org.gatun.bench.replica.ReplicaMember;
 
 /**
  * A client of this node's server, with a load generator that is the same for all systems.
  *
- * <p>The arguments are {@code GATUN}, {@code ZOOKEEPER} or {@code ETCD}, the node id, and the directory of Gatun's
- * replica. The program prints {@code ready} after its first write. It then prints one line for each line of input, and
+ * <p>The arguments are {@code GATUN}, {@code ZOOKEEPER} or {@code ETCD}, the node id, and the paths of a {@link
+ * GatunClient}. The program prints {@code ready} after its first write. It then prints one line for each line of input, and
  * exits at end of input. Times are those of {@link System#nanoTime}.
  *
  * <pre>
@@ -29,6 +30,9 @@ import org.gatun.bench.replica.ReplicaMember;
  *  await NAME TIME                     whether this process has the lock by that time
  *  acquired NAME                       the time at which it got the lock
  *  unlock NAME                         the time at which it began to release the lock
+ *  lease                               Gatun only: the lease in ms
+ *  fill BYTES                          Gatun only: adds values of that total size; the revision
+ *  list                                Gatun only: reads those values; their total size
  * </pre>
  */
 public final class CoordinationMember {
@@ -64,7 +68,11 @@ public final class CoordinationMember {
         try {
             final String key = "key" + args[1];
             final CoordinationClient client = switch (args[0]) {
-                case "GATUN" -> new GatunClient(Integer.parseInt(args[1]), key, Path.of(args[2]));
+                case "GATUN" ->
+                    new GatunClient(
+                            Integer.parseInt(args[1]),
+                            key,
+                            Stream.of(args).skip(2).map(Path::of).toList());
                 case "ZOOKEEPER" -> new ZooKeeperClient(key);
                 case "ETCD" -> new EtcdClient(key);
                 default -> throw new IllegalArgumentException("unknown system: " + args[0]);
@@ -95,6 +103,9 @@ public final class CoordinationMember {
             case "await" -> Boolean.toString(await(words[1], Long.parseLong(words[2])));
             case "acquired" -> Long.toString(grants.get(words[1]).get().acquiredNs);
             case "unlock" -> Long.toString(unlock(words[1]));
+            case "lease" -> Long.toString(((GatunClient) client).leaseMs());
+            case "fill" -> Long.toString(((GatunClient) client).fill(Long.parseLong(words[1])));
+            case "list" -> Long.toString(((GatunClient) client).list());
             default -> throw new IllegalArgumentException("unknown request: " + words[0]);
         };
     }
