@@ -46,29 +46,29 @@ class HistoryCheckersTest {
         watch goes back | '' | 2 x WATCH * 5;3 x RETURN 4 | a watch has gone back
         """)
     void shouldJudgeCalls(final String name, final String log, final String lines, final String violation) {
-        final History history = new History().add("p", text(lines), Call.NEVER);
-        assertVerdict(violation, () -> StoreChecker.check(Change.parse(log), history.callsAt(Call.NEVER)));
+        assertVerdict(violation, () -> StoreChecker.check(List.of(), Change.parse(log), calls(lines)));
     }
 
-    /** Process p is killed at time 100. A fault hits it from 40 to 60. */
+    /** Process p is killed at time 100. A fault hits it from 40 to 60. The end of a grant has the time at which it was last held. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-        in turn | 2 a GRANT l 5 1;3 a RELEASED | 4 b GRANT l 6 1 |
+        in turn | 2 a GRANT l 5 1;3 a RELEASED 3 | 4 b GRANT l 6 1 |
         two locks | 2 a GRANT l 5 1 | 4 b GRANT m 6 1 |
-        told late | 2 a GRANT l 5 1;55 a LOST | 50 b GRANT l 6 1 |
-        paused before its grant | 54 a GRANT l 5 1;55 a LOST | 50 b GRANT l 6 1 |
-        killed after a fault | 2 a GRANT l 5 1 | 50 b GRANT l 6 1 |
+        paused | 2 a GRANT l 5 1;55 a LOST 41 | 50 b GRANT l 6 1 |
+        paused before its first check | 54 a GRANT l 5 1;55 a LOST 1 | 50 b GRANT l 6 1 |
         killed | 70 a GRANT l 5 69 | 101 b GRANT l 6 1 |
-        overlap | 2 a GRANT l 5 1;5 a RELEASED | 4 b GRANT l 6 1 | two holders without a fault
-        overlap before the fault | 2 a GRANT l 5 1;55 a LOST | 30 b GRANT l 6 1 | two holders without a fault
-        overlap before the kill | 70 a GRANT l 5 69 | 99 b GRANT l 6 1 | two holders without a fault
-        fault of the other | 50 a GRANT l 6 1 | 2 b GRANT l 5 1 | two holders without a fault
-        overlap with a later one | 2 a GRANT l 5 1;9 a RELEASED | 50 b GRANT l 6 1;4 c GRANT l 7 1 | two holders
-        never told | 2 a GRANT l 5 1;55 a RELEASED | 50 b GRANT l 6 1 | two holders, and the first was not told
-        lost after the fault | 2 a GRANT l 5 1;61 a LOST | 70 b GRANT l 6 1 | lost without a fault
-        bystander loses | 2 a GRANT l 5 1 | 2 b GRANT m 6 1;50 b LOST | lost without a fault
-        token twice | 2 a GRANT l 5 1;3 a RELEASED | 4 b GRANT l 5 1 | a token was given twice
-        token falls | 52 a GRANT l 5 51;55 a LOST | 4 b GRANT l 6 1;5 b RELEASED | a token does not grow
+        closed | 70 a GRANT l 5 69;104 a LOST 101 | 102 b GRANT l 6 1 |
+        overlap | 2 a GRANT l 5 1;5 a RELEASED 5 | 4 b GRANT l 6 1 | two holders
+        overlap during a fault | 2 a GRANT l 5 1;55 a LOST 51 | 50 b GRANT l 6 1 | two holders
+        stale grant after a pause | 54 a GRANT l 5 1;56 a LOST 55 | 50 b GRANT l 6 1;51 b RELEASED 51 | two holders
+        overlap before the kill | 2 a GRANT l 5 1 | 50 b GRANT l 6 1 | two holders
+        overlap while closing | 70 a GRANT l 5 69;104 a LOST 103 | 102 b GRANT l 6 1 | two holders
+        never told | 50 a GRANT l 6 1 | 2 b GRANT l 5 1 | two holders
+        overlap with a later one | 2 a GRANT l 5 1;9 a RELEASED 9 | 50 b GRANT l 6 1;4 c GRANT l 7 1 | two holders
+        lost after the fault | 2 a GRANT l 5 1;61 a LOST 60 | 70 b GRANT l 6 1 | lost without a fault
+        bystander loses | 2 a GRANT l 5 1 | 2 b GRANT m 6 1;50 b LOST 49 | lost without a fault
+        token twice | 2 a GRANT l 5 1;3 a RELEASED 3 | 4 b GRANT l 5 1 | a token was given twice
+        token falls | 52 a GRANT l 5 51;55 a LOST 54 | 4 b GRANT l 6 1;5 b RELEASED 5 | a token does not grow
         """)
     void shouldJudgeGrants(final String name, final String p, final String q, final String violation) {
         final History history = new History().add("p", text(p), 100).add("q", text(q), Call.NEVER);
@@ -76,7 +76,18 @@ class HistoryCheckersTest {
     }
 
     @Test
-    void shouldIgnoreAnIncompleteLineAndKeepOnlyCallsAfterAKill() {
+    void shouldContinueFromTheKeysOfAnEarlierCheck() {
+        final List<Change> keys = StoreChecker.check(List.of(), Change.parse("a=w@5"), calls("1 w PUT a 0"));
+        assertEquals(keys, StoreChecker.check(keys, List.of(), calls("2 r GET a 0;3 r RETURN 0 a=w@5")));
+        assertVerdict("not linearizable", () -> StoreChecker.check(keys, List.of(), calls("2 r GET a 0;3 r RETURN 0")));
+    }
+
+    private static List<Call> calls(final String lines) {
+        return new History().add("p", text(lines), Call.NEVER).callsAt(Call.NEVER);
+    }
+
+    @Test
+    void shouldIgnoreAnIncompleteLineAndErrorsAfterAKill() {
         final History history = new History().add("p", "2 p ERROR early\n6 w PUT a 0\n7 p ERROR late\n8 w RET", 5);
         assertEquals(List.of("2 p ERROR early"), history.errors());
         assertEquals(Call.NEVER, history.callsAt(Call.NEVER).getFirst().returnedNs());

@@ -1,23 +1,30 @@
 package org.gatun.test.coordination;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.gatun.Gatun;
+import org.gatun.coordination.StoreServer;
 import org.gatun.testkit.TestCluster;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a {@link StoreCampaign} on simulated engines. The histories of a failed test are kept. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-class SimulatedStoreHistoryTest extends StoreCampaign {
+class SimulatedStoreHistoryTest {
+    private static final List<Integer> NODES = List.of(1, 2, 3);
     private static final int FULL_ROUNDS = 5;
+    /** It runs in real time. The clients that no fault hits must keep it on a busy machine. */
+    private static final Duration LEASE = Duration.ofSeconds(6);
 
     @RegisterExtension
     final TestCluster cluster = new TestCluster(NODES.size());
@@ -25,68 +32,99 @@ class SimulatedStoreHistoryTest extends StoreCampaign {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path histories;
 
-    @ParameterizedTest(name = "durable={0}")
-    @ValueSource(booleans = {true, false})
-    void shouldBeLinearizableAndExclusive(final boolean durable) throws Exception {
-        run(histories, durable, Long.getLong("gatun.store.seed", durable ? 1 : 2), 1, faults());
+    @Test
+    void shouldBeLinearizableAndExclusive() throws Exception {
+        final Campaign campaign = new Campaign();
+        campaign.run(Long.getLong("gatun.store.seed", 1), 1, campaign.quickFaults());
     }
 
     @Tag("full")
-    @ParameterizedTest(name = "durable={0}")
-    @ValueSource(booleans = {true, false})
-    void shouldBeLinearizableAndExclusiveWithAFreshSeed(final boolean durable) throws Exception {
-        run(histories, durable, Long.getLong("gatun.store.seed", System.currentTimeMillis()), FULL_ROUNDS, faults());
+    @Test
+    void shouldBeLinearizableAndExclusiveWithAFreshSeed() throws Exception {
+        final Campaign campaign = new Campaign();
+        campaign.run(Long.getLong("gatun.store.seed", System.currentTimeMillis()), FULL_ROUNDS, campaign.allFaults());
     }
 
-    private List<Injector> faults() {
-        return List.of(this::partition, this::pauseEngine, this::restartEngine);
-    }
+    private final class Campaign extends StoreCampaign {
+        Campaign() {
+            super(NODES, histories, 2, BUSY_THINK_MS);
+        }
 
-    private void partition(final Worker victim) throws Exception {
-        final List<Worker> victims = hitNode(victim.node());
-        cluster.partition(victim.node());
-        awaitLocksWithout(victim.node());
-        awaitLoss(victims);
-        cluster.heal();
-    }
+        /** Only the partition waits for a lease. */
+        List<Injector> quickFaults() {
+            final List<Injector> faults = new ArrayList<>(deployments());
+            faults.add(victim -> cluster.restartEngine(victim.node()));
+            faults.add(_ -> partition(leader()));
+            return faults;
+        }
 
-    private void pauseEngine(final Worker victim) throws Exception {
-        hitNode(victim.node());
-        cluster.pause(victim.node());
-        awaitLocksWithout(victim.node());
-        cluster.resume(victim.node());
-    }
+        List<Injector> allFaults() {
+            final List<Injector> faults = quickFaults();
+            faults.addAll(List.of(this::partition, this::pauseEngine, this::restartNode, _ -> restartAll()));
+            return faults;
+        }
 
-    private void restartEngine(final Worker victim) {
-        hitNode(victim.node());
-        cluster.restartEngine(victim.node());
-    }
+        private void partition(final Worker victim) throws Exception {
+            final List<Worker> victims = hitNode(victim.node());
+            cluster.partition(victim.node());
+            awaitLocksWithout(victims);
+            awaitLoss(victims);
+            cluster.heal();
+        }
 
-    @Override
-    Program launch(final int node, final String... arguments) throws IOException {
-        final Gatun gatun = cluster.connect(node);
-        final StoreWorkload workload = new StoreWorkload(gatun, arguments);
-        return new Program() {
-            @Override
-            public String execute(final String command) throws InterruptedException {
-                return workload.execute(command);
-            }
+        private void pauseEngine(final Worker victim) throws Exception {
+            final List<Worker> victims = hitNode(victim.node());
+            cluster.pause(victim.node());
+            awaitLocksWithout(victims);
+            awaitLoss(victims);
+            cluster.resume(victim.node());
+        }
 
-            @Override
-            public void kill() throws IOException, InterruptedException {
-                workload.stop();
-                gatun.close();
-            }
-        };
-    }
+        @Override
+        Program launchServer(final int node, final Path state) {
+            final Gatun gatun = cluster.connect(node);
+            final StoreServer server = StoreServer.start(
+                    gatun, StoreWorkload.STORE, StoreServer.Options.of(state).withLease(LEASE));
+            return new Program() {
+                @Override
+                public String execute(final String command) {
+                    return StoreServerProgram.execute(server, command);
+                }
 
-    @Override
-    void crash(final int node) {
-        cluster.crash(node);
-    }
+                @Override
+                public void kill() {
+                    gatun.close();
+                    server.close();
+                }
+            };
+        }
 
-    @Override
-    void boot(final int node) {
-        cluster.restart(node);
+        @Override
+        Program launch(final int node, final String... arguments) throws IOException {
+            final Gatun gatun = cluster.connect(node);
+            final StoreWorkload workload = new StoreWorkload(gatun, arguments);
+            return new Program() {
+                @Override
+                public String execute(final String command) throws InterruptedException {
+                    return workload.execute(command);
+                }
+
+                @Override
+                public void kill() {
+                    assertDoesNotThrow(workload::stop);
+                    gatun.close();
+                }
+            };
+        }
+
+        @Override
+        void crash(final int node) {
+            cluster.crash(node);
+        }
+
+        @Override
+        void boot(final int node) {
+            cluster.restart(node);
+        }
     }
 }

@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
@@ -20,21 +19,23 @@ import java.util.concurrent.Future;
 import org.gatun.test.coordination.LockChecker.Fault;
 
 /**
- * Runs two {@link StoreWorkload} processes on each of three nodes, injects faults, and checks the history. A fault lasts
- * until the other nodes have made progress. After it, every process must make progress and every lock must be granted.
- * A seed repeats the faults, but not their timing. Not thread-safe.
+ * Runs a store's server and {@link StoreWorkload} clients on each node, injects faults, and checks the history. A fault
+ * lasts until the other clients have made progress. After it, every client must make progress and every lock must be
+ * granted. Only a client that the fault has {@linkplain #hit hit} may lose a lock. A seed repeats the faults, but not their
+ * timing. Not thread-safe.
  */
 abstract class StoreCampaign {
-    static final List<Integer> NODES = List.of(1, 2, 3);
+    /** The longest pause between two calls of a busy client. */
+    static final int BUSY_THINK_MS = 20;
 
-    /** A running workload. */
+    /** A running client or server. */
     interface Program {
         String execute(String command) throws Exception;
 
-        void kill() throws Exception;
+        void kill();
     }
 
-    /** A process, with the name of the lock that it shares with its predecessors and successors. */
+    /** A client, with the name of the lock that it shares with its predecessors and successors. */
     record Worker(String name, int node, String ownLock, Program program) {}
 
     /** A fault that hits a process or its node, and has ended on return. */
@@ -42,18 +43,35 @@ abstract class StoreCampaign {
         void inject(Worker victim) throws Exception;
     }
 
+    final List<Integer> nodes;
+    final Map<Integer, Program> servers = new TreeMap<>();
+
+    private final Path directory;
+    private final int clientsPerNode;
+    private final int maxThinkMs;
     private final List<Worker> workers = new ArrayList<>();
     /** When each process was killed, or {@link Call#NEVER}. */
     private final Map<String, Long> killedNs = new HashMap<>();
-    /** The processes that have used the current state. */
-    private final List<String> users = new ArrayList<>();
     /** The processes that the current fault has hit, and when. */
     private final Map<String, Long> hitNs = new HashMap<>();
 
     private final List<Fault> faults = new ArrayList<>();
     private final List<Change> log = new ArrayList<>();
-    private Path directory;
-    private boolean isDurable;
+    /** The keys before the first change of the log. */
+    private List<Change> keys = List.of();
+
+    private long loggedRevision;
+    private int lastWorker;
+
+    StoreCampaign(final List<Integer> nodes, final Path directory, final int clientsPerNode, final int maxThinkMs) {
+        this.nodes = nodes;
+        this.directory = directory;
+        this.clientsPerNode = clientsPerNode;
+        this.maxThinkMs = maxThinkMs;
+    }
+
+    /** Starts a server that takes the commands of a {@link StoreServerProgram}. */
+    abstract Program launchServer(int node, Path state);
 
     /** Starts a {@link StoreWorkload} on a node. */
     abstract Program launch(int node, String... arguments) throws Exception;
@@ -64,107 +82,141 @@ abstract class StoreCampaign {
     /** Starts the engine of a node again. */
     abstract void boot(int node);
 
-    /** In each round, injects the given faults and kills in a random order, and then restarts all nodes. */
-    final void run(
-            final Path workDirectory,
-            final boolean durable,
-            final long seed,
-            final int rounds,
-            final List<Injector> nodeFaults)
-            throws Exception {
-        System.out.println("faults of -Dgatun.store.seed=" + seed + ", histories in " + workDirectory);
-        directory = workDirectory;
-        isDurable = durable;
+    /** Returns the deployments and restarts that cost no running client a lock, and wait for no lease. */
+    final List<Injector> deployments() {
+        return List.of(_ -> deployClients(), _ -> deployServers(), this::killServer, _ -> replace(leader()));
+    }
+
+    /** In each round, injects the given faults in a random order. */
+    final void run(final long seed, final int rounds, final List<Injector> kinds) throws Exception {
+        System.out.println("faults of -Dgatun.store.seed=" + seed + ", histories in " + directory);
         final Random random = new Random(seed);
-        final List<Injector> injectors = new ArrayList<>(nodeFaults);
-        injectors.add(this::restartNode);
-        injectors.add(_ -> replace(leader()));
-        injectors.add(victim -> replace(replicaRunner(victim.node)));
+        final List<Injector> injectors = new ArrayList<>(kinds);
         try {
-            startAll();
+            create();
+            startClients();
+            awaitRecovery();
             for (int round = 0; round < rounds; round++) {
                 Collections.shuffle(injectors, random);
                 for (final Injector injector : injectors) {
                     final Worker any = workers.get(random.nextInt(workers.size()));
                     injector.inject(random.nextBoolean() ? leader() : any);
                     awaitRecovery();
+                    extendLog();
                 }
                 // Not after each fault: the history grows while it is checked, so a slow machine would never catch up.
-                check();
-                restartAll();
-                check();
+                System.out.println("checked " + check().summary);
             }
         } catch (final AssertionError e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         } finally {
-            for (final Worker worker : workers) {
-                worker.program.kill();
+            killAll();
+        }
+    }
+
+    final void killAll() {
+        kill(List.copyOf(workers), List.of());
+        servers.values().forEach(Program::kill);
+    }
+
+    /** Starts the servers, and creates the store. No later start does that, so a lost state fails all calls. */
+    final void create() throws Exception {
+        nodes.forEach(this::startServer);
+        servers.get(nodes.getFirst()).execute("create");
+    }
+
+    private void startServer(final int node) {
+        servers.put(node, launchServer(node, directory.resolve("store" + node)));
+    }
+
+    final List<Worker> startClients() throws Exception {
+        final List<Worker> started = new ArrayList<>();
+        for (final int node : nodes) {
+            for (int i = 0; i < clientsPerNode; i++) {
+                started.add(start(node, "own" + node + "." + i));
             }
         }
+        return started;
     }
 
-    private void startAll() throws Exception {
-        final long startNs = System.nanoTime();
-        for (final int node : NODES) {
-            start(node, "own" + node + "a");
-            start(node, "own" + node + "b");
-        }
-        // The ring may still be forming.
-        workers.forEach(worker -> hitNs.put(worker.name, startNs));
-        awaitRecovery();
-    }
-
-    private void start(final int node, final String ownLock) throws Exception {
-        final String name = "process" + killedNs.size() + "-node" + node;
-        final List<String> arguments = new ArrayList<>(
-                List.of(Files.writeString(directory.resolve(name), "").toString(), ownLock));
-        if (isDurable) {
-            arguments.add(directory.resolve("replica" + node).toString());
-        }
+    final Worker start(final int node, final String ownLock) throws Exception {
+        final String name = "process" + ++lastWorker + "-node" + node;
+        final Path history = Files.writeString(directory.resolve(name), "");
         killedNs.put(name, Call.NEVER);
-        users.add(name);
-        workers.add(new Worker(name, node, ownLock, launch(node, arguments.toArray(String[]::new))));
+        workers.add(new Worker(
+                name, node, ownLock, launch(node, history.toString(), ownLock, Integer.toString(maxThinkMs))));
+        return workers.getLast();
     }
 
-    /** Kills one process. The other one on its node is not hit, even if it has to take over the replica. */
+    /** Starts a new release of all clients, waits until it works, and closes the old one. */
+    final void deployClients() throws Exception {
+        final List<Worker> old = List.copyOf(workers);
+        expect(startClients(), "awaitCalls");
+        close(old);
+    }
+
+    /** Restarts the servers one at a time. */
+    final void deployServers() throws Exception {
+        for (final int node : nodes) {
+            servers.get(node).execute("close");
+            servers.get(node).kill();
+            startServer(node);
+            servers.get(node).execute("awaitReady");
+        }
+    }
+
+    private void killServer(final Worker victim) throws Exception {
+        servers.get(victim.node).kill();
+        awaitLocksWithout(List.of());
+        startServer(victim.node);
+    }
+
+    /** Kills a client, and starts another once the rest have taken its locks. */
     private void replace(final Worker victim) throws Exception {
         kill(List.of(victim), List.of());
-        expect(workers, "awaitTurn");
-        leader();
+        awaitLocksWithout(List.of());
         start(victim.node, victim.ownLock);
     }
 
-    /** Crashes a node with its processes, and starts it again. */
-    private void restartNode(final Worker victim) throws Exception {
-        final long startNs = System.nanoTime();
+    /** Crashes a node with its processes, and starts it again. Meanwhile, the leader on another node restarts. */
+    final void restartNode(final Worker victim) throws Exception {
         final List<Worker> victims = hitNode(victim.node);
         kill(victims, List.of(victim.node));
-        awaitLocksWithout(victim.node);
+        replace(leader());
+        awaitLocksWithout(victims);
         boot(victim.node);
+        startServer(victim.node);
         for (final Worker former : victims) {
             start(former.node, former.ownLock);
-            hitNs.put(workers.getLast().name, startNs);
         }
     }
 
-    private void kill(final List<Worker> victims, final List<Integer> nodes) throws Exception {
+    final void restartAll() throws Exception {
+        kill(List.copyOf(workers), nodes);
+        nodes.forEach(this::boot);
+        nodes.forEach(this::startServer);
+        startClients();
+    }
+
+    final void close(final List<Worker> old) throws Exception {
+        old.forEach(worker -> killedNs.put(worker.name, System.nanoTime()));
+        expect(old, "close");
+        workers.removeAll(old);
+        old.forEach(worker -> worker.program.kill());
+    }
+
+    /** Kills clients, after the engines and servers of some nodes. */
+    final void kill(final List<Worker> victims, final List<Integer> crashing) {
         victims.forEach(victim -> killedNs.put(victim.name, System.nanoTime()));
-        nodes.forEach(this::crash);
-        for (final Worker victim : victims) {
-            workers.remove(victim);
-            victim.program.kill();
-        }
+        crashing.forEach(this::crash);
+        crashing.forEach(node -> servers.get(node).kill());
+        workers.removeAll(victims);
+        victims.forEach(victim -> victim.program.kill());
     }
 
-    /** A store in memory begins empty again, but its fencing tokens must still grow. */
-    private void restartAll() throws Exception {
-        if (!isDurable) {
-            users.clear();
-            log.clear();
-        }
-        kill(List.copyOf(workers), NODES);
-        NODES.forEach(this::boot);
-        startAll();
+    /** Declares that a fault has hit all clients since a time, including those that have come and gone. */
+    final void hitAllSince(final long sinceNs) {
+        killedNs.keySet().forEach(name -> hitNs.put(name, sinceNs));
     }
 
     /** Declares that a fault is about to hit a process. */
@@ -180,15 +232,11 @@ abstract class StoreCampaign {
         return victims;
     }
 
-    /** Waits until the processes of the other nodes have made calls, which need no lock. */
-    final void awaitCallsWithout(final int node) throws Exception {
-        expect(others(node), "awaitCalls");
-    }
-
-    /** Waits until the other nodes have taken the locks of a node that is cut off or down. */
-    final void awaitLocksWithout(final int node) throws Exception {
-        expect(others(node), "awaitTurn");
-        leaderAmong(others(node));
+    /** Waits until the other clients have made calls, and have taken the locks of the victims. */
+    final void awaitLocksWithout(final List<Worker> victims) throws Exception {
+        expect(others(victims), "awaitCalls");
+        expect(others(victims), "awaitTurn");
+        leaderAmong(others(victims));
     }
 
     /** Waits until the processes of a node, which is still cut off or without its engine, have been told. */
@@ -196,12 +244,15 @@ abstract class StoreCampaign {
         expect(victims, "awaitLoss");
     }
 
-    private List<Worker> others(final int node) {
-        return workers.stream().filter(worker -> worker.node != node).toList();
+    final List<Worker> others(final List<Worker> victims) {
+        return workers.stream().filter(worker -> !victims.contains(worker)).toList();
     }
 
-    private void awaitRecovery() throws Exception {
-        for (final String command : List.of("awaitCalls", "awaitReplica", "awaitOwnLock", "awaitTurn")) {
+    final void awaitRecovery() throws Exception {
+        for (final Program server : servers.values()) {
+            server.execute("awaitReady");
+        }
+        for (final String command : List.of("awaitCalls", "awaitOwnLock", "awaitTurn")) {
             expect(workers, command);
         }
         leader();
@@ -217,66 +268,78 @@ abstract class StoreCampaign {
         }
         for (final Map.Entry<String, Future<String>> reply : replies.entrySet()) {
             if (!reply.getValue().get().equals("true")) {
-                throw new AssertionError(command + " has failed in " + reply.getKey() + ": errors="
-                        + read(killedNs.keySet()).errors());
+                throw new AssertionError(command + " has failed in " + reply.getKey() + ": errors=" + read().errors());
             }
         }
     }
 
-    private Worker leader() throws Exception {
+    final Worker leader() throws Exception {
         return leaderAmong(workers);
     }
 
     private Worker leaderAmong(final List<Worker> candidates) throws Exception {
         final long startNs = System.nanoTime();
         while (true) {
-            final Optional<Worker> leader = find(candidates, "isLeader");
-            if (leader.isPresent()) {
-                return leader.get();
+            for (final Worker worker : candidates) {
+                if (worker.program.execute("isLeader").equals("true")) {
+                    return worker;
+                }
             }
             assertTrue(System.nanoTime() - startNs < StoreWorkload.COMMAND_TIMEOUT.toNanos(), "there is no leader");
             Thread.sleep(5);
         }
     }
 
-    final Worker replicaRunner(final int node) throws Exception {
-        return find(workers.stream().filter(worker -> worker.node == node).toList(), "runsReplica")
-                .orElseThrow(() -> new AssertionError("no process runs the replica of node " + node));
+    /** Fetches the latest changes, which the store keeps only for a while. */
+    private void extendLog() throws Exception {
+        log.addAll(Change.parse(workers.getFirst().program.execute("log " + loggedRevision)));
+        loggedRevision = log.getLast().revision();
     }
 
-    private static Optional<Worker> find(final List<Worker> candidates, final String question) throws Exception {
-        for (final Worker worker : candidates) {
-            if (worker.program.execute(question).equals("true")) {
-                return Optional.of(worker);
-            }
+    /** Stops the clients, and checks and discards their history. The next clients must find the same keys. */
+    final String finishClients() throws Exception {
+        expect(workers, "stopCalls");
+        final Checked checked = check();
+        close(List.copyOf(workers));
+        for (final String name : killedNs.keySet()) {
+            Files.delete(directory.resolve(name));
         }
-        return Optional.empty();
+        keys = checked.keys;
+        killedNs.clear();
+        faults.clear();
+        log.clear();
+        return checked.summary;
     }
 
-    private void check() throws Exception {
+    private record Checked(List<Change> keys, String summary) {}
+
+    private Checked check() throws Exception {
         final long nowNs = System.nanoTime();
-        final long revision = log.isEmpty() ? 0 : log.getLast().revision();
-        log.addAll(Change.parse(workers.getFirst().program.execute("log " + revision)));
-        final History all = read(killedNs.keySet());
+        extendLog();
+        final History all = read();
         assertEquals(List.of(), all.errors());
-        final List<Call> calls = read(users).callsAt(nowNs);
-        StoreChecker.check(log, calls);
+        final List<Call> calls = all.callsAt(nowNs);
+        final List<Change> lastKeys = StoreChecker.check(keys, log, calls);
         // The files are read one by one, so only the grants up to now have predecessors whose end is recorded.
         final List<Grant> grants =
                 all.grants().stream().filter(grant -> grant.grantedNs() < nowNs).toList();
         LockChecker.check(grants, faults);
-        System.out.printf(
-                "checked %d calls (%d without a result), %d changes and %d grants (%d lost)%n",
-                calls.size(),
-                calls.stream().filter(call -> !call.hasResult()).count(),
-                log.size(),
-                grants.size(),
-                grants.stream().filter(grant -> grant.end() == Grant.End.LOST).count());
+        return new Checked(
+                lastKeys,
+                "%d calls (%d without a result), %d changes and %d grants (%d lost)"
+                        .formatted(
+                                calls.size(),
+                                calls.stream().filter(call -> !call.hasResult()).count(),
+                                log.size(),
+                                grants.size(),
+                                grants.stream()
+                                        .filter(grant -> grant.end() == Grant.End.LOST)
+                                        .count()));
     }
 
-    private History read(final Iterable<String> names) throws IOException {
+    private History read() throws IOException {
         final History history = new History();
-        for (final String name : names) {
+        for (final String name : killedNs.keySet()) {
             history.add(name, Files.readString(directory.resolve(name)), killedNs.get(name));
         }
         return history;

@@ -32,7 +32,8 @@ final class StoreChecker {
     /** The position in the log of each call that has changed a key. */
     private final Map<String, Integer> effects = new HashMap<>();
 
-    private StoreChecker(final List<Change> log) {
+    private StoreChecker(final List<Change> keys, final List<Change> log) {
+        keys.forEach(entry -> states.getFirst().put(entry.key(), entry));
         this.log = log;
         for (final Change change : log) {
             require(change.revision() > counts.lastKey(), () -> "a revision does not grow: " + change);
@@ -44,20 +45,23 @@ final class StoreChecker {
     }
 
     /**
-     * Checks the calls on a store that began empty.
+     * Checks the calls on a store.
      *
+     * @param keys the keys before the first call
      * @param log all changes, at least up to the last result
+     * @return the keys after the last change
      * @throws AssertionError if the calls are not linearizable, or a watch has not returned exactly the changes
      */
-    static void check(final List<Change> log, final List<Call> calls) {
+    static List<Change> check(final List<Change> keys, final List<Change> log, final List<Call> calls) {
         final List<Call> byInvocation =
                 calls.stream().sorted(Comparator.comparingLong(Call::invokedNs)).toList();
-        final StoreChecker checker = new StoreChecker(log);
+        final StoreChecker checker = new StoreChecker(keys, log);
         checker.findCauses(byInvocation);
         checker.checkOrder(byInvocation);
         calls.stream()
                 .filter(call -> call.kind() == Kind.WATCH && call.hasResult())
                 .forEach(checker::checkWatch);
+        return List.copyOf(checker.states.getLast().values());
     }
 
     private void findCauses(final List<Call> calls) {

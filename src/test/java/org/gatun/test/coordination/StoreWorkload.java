@@ -33,19 +33,23 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.test.coordination.Call.Kind;
 
 /**
- * One process that writes, reads and watches a store, and competes for its locks. It records a {@link History} without
+ * A client that writes, reads and watches a store, and competes for its locks. It records a {@link History} without
  * buffering, so that it survives SIGKILL. There are three locks: all processes take turns at one, the <i>leader</i> keeps
  * the second, and each process keeps one that only its successors want. Thread-safe.
  */
 final class StoreWorkload {
-    static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
+    static final String STORE = "history";
+    static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
 
     private static final String TURN = "turn";
     private static final String LEADER = "leader";
     private static final List<String> KEYS = List.of("a", "b", "c");
     private static final List<Kind> CALLS =
             List.of(Kind.PUT, Kind.COMPARE_AND_SET, Kind.DELETE, Kind.ADD, Kind.GET, Kind.GET, Kind.LIST);
-    private static final int MAX_THINK_MS = 20;
+    private static final int CALLERS = 2;
+    /** The interval at which a holder calls {@link LockGrant#isHeld}. */
+    private static final int POLL_MS = 5;
+
     private static final int PROGRESS_CALLS = 8;
 
     private interface Step {
@@ -55,6 +59,8 @@ final class StoreWorkload {
     private final String name;
     private final String ownLock;
     private final OutputStream history;
+    private final int maxThinkMs;
+    private final Gatun gatun;
     private final Store store;
     private final AtomicLong ids = new AtomicLong();
     private final List<Thread> threads = new ArrayList<>();
@@ -62,6 +68,7 @@ final class StoreWorkload {
     /** The revision of each key that this process has last read. */
     private final Map<String, Long> revisions = new ConcurrentHashMap<>();
 
+    private final Semaphore callers = new Semaphore(CALLERS, true);
     private final Semaphore results = new Semaphore(0);
     private final Semaphore changes = new Semaphore(0);
     private final Semaphore turns = new Semaphore(0);
@@ -71,15 +78,22 @@ final class StoreWorkload {
     /**
      * Opens the store and starts the calls.
      *
-     * @param arguments the history file, the name of this process's own lock and, for a durable store, its directory
+     * @param arguments the history file, the name of this process's own lock, and the longest pause between calls in ms
      */
     StoreWorkload(final Gatun gatun, final String... arguments) throws IOException {
         name = Path.of(arguments[0]).getFileName().toString();
         ownLock = arguments[1];
         history = new FileOutputStream(arguments[0], true);
-        store = Store.open(gatun, "history");
-        repeat(this::call);
-        repeat(this::call);
+        maxThinkMs = Integer.parseInt(arguments[2]);
+        this.gatun = gatun;
+        store = Store.open(gatun, STORE);
+        for (int i = 0; i < CALLERS; i++) {
+            repeat(() -> {
+                callers.acquire();
+                call();
+                callers.release();
+            });
+        }
         repeat(this::watch);
         repeat(() -> hold(TURN, randomTimeout()));
         repeat(() -> hold(LEADER, COMMAND_TIMEOUT));
@@ -108,6 +122,20 @@ final class StoreWorkload {
             case "awaitOwnLock" -> "" + await(() -> isConfirmed(ownLock, patient));
             case "awaitLoss" -> "" + await(() -> grants.values().stream().noneMatch(LockGrant::isHeld));
             case "isLeader" -> "" + isConfirmed(LEADER, patient);
+            case "blockListener" -> {
+                gatun.join(nextId(), (_, _) -> new Semaphore(0).acquireUninterruptibly())
+                        .send("work");
+                yield "true";
+            }
+            case "stopCalls" -> {
+                final boolean hasStopped = callers.tryAcquire(CALLERS, COMMAND_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                putLast(patient);
+                yield "" + hasStopped;
+            }
+            case "close" -> {
+                store.close();
+                yield "true";
+            }
             case "log" -> changesAfter(Long.parseLong(words[1]), patient);
             default -> throw new IllegalArgumentException("unknown command: " + command);
         };
@@ -127,7 +155,7 @@ final class StoreWorkload {
         return true;
     }
 
-    /** Returns whether a lock is still held after a round trip, by when a holder must know of an earlier loss. */
+    /** Returns whether a lock is still held after a round trip to the store. */
     private boolean isConfirmed(final String lock, final Store view) {
         final LockGrant grant = grants.get(lock);
         if (grant != null) {
@@ -136,11 +164,17 @@ final class StoreWorkload {
         return grant != null && grant.isHeld();
     }
 
-    /** Returns the changes after a revision, at least up to the present. */
-    private String changesAfter(final long revision, final Store patient) throws InterruptedException {
+    /** Writes a key, and returns the revision. No earlier write of this process can take effect afterwards. */
+    private long putLast(final Store patient) {
         final String id = begin(Kind.PUT, "last", 0);
         final long last = patient.put("last", id.getBytes(UTF_8));
         record(id, "RETURN " + result(last, List.of()));
+        return last;
+    }
+
+    /** Returns the changes after a revision, at least up to the present. */
+    private String changesAfter(final long revision, final Store patient) throws InterruptedException {
+        final long last = putLast(patient);
         final List<Entry> log = new ArrayList<>();
         try (StoreWatch watch = store.watch("", revision)) {
             while (watch.revision() < last) {
@@ -155,7 +189,7 @@ final class StoreWorkload {
             try {
                 while (true) {
                     step.run();
-                    Thread.sleep(random(MAX_THINK_MS));
+                    Thread.sleep(random(maxThinkMs));
                 }
             } catch (final InterruptedException | RuntimeException e) {
                 record(name, "ERROR " + e.toString().replace('\n', ' '));
@@ -196,9 +230,7 @@ final class StoreWorkload {
             record(id, "RETURN " + call.get());
             results.release();
         } catch (final GatunException e) {
-            if (e.error() != CsError.TIMEOUT) {
-                throw e;
-            }
+            rethrowUnlessTimeout(e);
         }
     }
 
@@ -223,8 +255,10 @@ final class StoreWorkload {
                 watched = watch.revision();
                 record(id, "RETURN " + result(watched, entries));
                 changes.release(entries.size());
-                Thread.sleep(random(MAX_THINK_MS));
+                Thread.sleep(random(maxThinkMs));
             } while (random(5) != 0);
+        } catch (final GatunException e) {
+            rethrowUnlessTimeout(e);
         }
     }
 
@@ -238,17 +272,22 @@ final class StoreWorkload {
         try (LockGrant grant = acquired.get()) {
             record(id, "GRANT " + lock + " " + grant.fencingToken() + " " + requestedNs);
             grants.put(lock, grant);
-            if (lock.equals(TURN)) {
-                Thread.sleep(random(MAX_THINK_MS));
-                final long doneNs = System.nanoTime();
-                if (isConfirmed(lock, store)) {
-                    record(doneNs, id, "RELEASED");
+            final long releaseNs = lock.equals(TURN)
+                    ? System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random(maxThinkMs))
+                    : Call.NEVER;
+            long heldNs = requestedNs;
+            // The clock is read first, so that a pause cannot make the grant look longer than it was.
+            for (long nowNs = System.nanoTime(); grant.isHeld(); nowNs = System.nanoTime()) {
+                heldNs = nowNs;
+                if (nowNs >= releaseNs) {
+                    record(id, "RELEASED " + heldNs);
                     turns.release();
                     return;
                 }
+                Thread.sleep(POLL_MS);
             }
+            record(id, "LOST " + heldNs);
             grant.whenLost().join();
-            record(id, "LOST");
         }
     }
 
@@ -256,10 +295,14 @@ final class StoreWorkload {
         try {
             return store.lock(lock).tryAcquire(patience);
         } catch (final GatunException e) {
-            if (e.error() != CsError.TIMEOUT) {
-                throw e;
-            }
+            rethrowUnlessTimeout(e);
             return Optional.empty();
+        }
+    }
+
+    private static void rethrowUnlessTimeout(final GatunException e) {
+        if (e.error() != CsError.TIMEOUT) {
+            throw e;
         }
     }
 
@@ -273,19 +316,15 @@ final class StoreWorkload {
         return id;
     }
 
-    private void record(final String id, final String event) {
-        record(System.nanoTime(), id, event);
-    }
-
-    private synchronized void record(final long timeNs, final String id, final String event) {
+    private synchronized void record(final String id, final String event) {
         try {
-            history.write((timeNs + " " + id + " " + event + "\n").getBytes(UTF_8));
+            history.write((System.nanoTime() + " " + id + " " + event + "\n").getBytes(UTF_8));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Stops without releasing anything, as far as that is possible in a process that continues. */
+    /** Closes the store, and waits for the threads. */
     void stop() throws IOException, InterruptedException {
         store.close();
         for (final Thread thread : threads) {
