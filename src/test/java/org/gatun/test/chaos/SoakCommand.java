@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "soak",
         mixinStandardHelpOptions = true,
-        description = "Runs five engines with pacemaker, replicas and load under random faults, and fails if a"
+        description = "Runs five engines with pacemaker, replicas, a store and load under random faults, and fails if a"
                 + " guarantee is violated, or if memory, descriptors, threads or latency grow; needs root.")
 final class SoakCommand implements Callable<Integer> {
     @Option(names = "--seed", paramLabel = "N", description = "the seed; by default derived from the clock")
@@ -44,7 +44,7 @@ final class SoakCommand implements Callable<Integer> {
                 try {
                     System.out.println(ring.run(round, random));
                     samples.add(elapsed, ring.sample());
-                } catch (final AssertionError | RuntimeException e) {
+                } catch (final AssertionError | Exception e) {
                     System.out.println("FAILED");
                     e.printStackTrace(System.out);
                     System.out.println("soak failed: " + command);

@@ -25,6 +25,7 @@ import org.gatun.sim.safety.SafetyChecker;
 import org.gatun.test.chaos.EpisodeHistory.Pause;
 import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.chaos.SoakSamples.Gauge;
+import org.gatun.test.coordination.StoreSoak;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
@@ -40,7 +41,8 @@ import org.gatun.test.replica.RegisterWorkload;
 
 /**
  * A long-lived {@link ChaosRing} of five engines at real-time priority, on two encrypted links, with pacemaker, a
- * durable replica and a probe on every node. It runs rounds of faults. After each, everything must recover, and what
+ * durable replica, a {@linkplain StoreSoak store} and a probe on every node.
+ * It runs rounds of faults. After each, everything must recover, and what
  * the clients have recorded is checked and discarded. One node's engine and replica are never restarted, so that a leak
  * accumulates.
  *
@@ -91,6 +93,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
     private final Cluster cluster;
     private final PacemakerCluster pacemakers;
     private final RegisterWorkload replicas;
+    private final StoreSoak store;
     private final List<RingProbe> probes;
     private final List<Pause> pauses = new CopyOnWriteArrayList<>();
     private final Map<Gauge, Long> sample = new EnumMap<>(Gauge.class);
@@ -131,6 +134,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
         cluster = ring.cluster();
         pacemakers = new PacemakerCluster(cluster, NO_FENCING, PacemakerCluster.dummy(RESOURCE));
         replicas = new RegisterWorkload(cluster);
+        store = new StoreSoak(cluster);
         probes = cluster.engines().stream()
                 .map(engine -> new RingProbe(engine, PROBE_BYTES))
                 .toList();
@@ -182,10 +186,11 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
      * @return one line about the round
      * @throws AssertionError if something did not recover, or a guarantee was violated
      */
-    String run(final int round, final Random random) throws IOException {
+    String run(final int round, final Random random) throws Exception {
         final List<ScheduledFault> faults = schedule(random);
         summary.recordStart(faults);
         final FaultRunner runner = new FaultRunner(cluster.network(), PORT, this);
+        store.start();
         ring.startRecording(Files.createDirectory(directory.resolve("round" + round)));
         replicas.start();
         probes.forEach(RingProbe::takeLatenciesUs);
@@ -198,6 +203,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
         sample.put(Gauge.COMMIT_LATENCY, SoakSamples.median(replicas.writeLatenciesUs()));
 
         log("round " + round + ", times from " + LocalTime.now().truncatedTo(ChronoUnit.MILLIS), faults);
+        store.beginDeployment(round);
         runner.run(faults, startMs);
 
         awaitKey();
@@ -213,14 +219,16 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
                     + " ms; the machine delayed a probe by " + latenessMs + " ms");
         }
         final long writes = replicas.stopAndCheck();
+        final String stored = store.stopAndCheck();
         awaitPacemaker();
-        return "%d faults, %d rings, %d writes, quorum overlap %d ms, scheduling delay %d ms"
+        return "%d faults, %d rings, %d writes, quorum overlap %d ms, scheduling delay %d ms; store: %s"
                 .formatted(
                         faults.size(),
                         history.views().stream().map(View::ring).distinct().count(),
                         writes,
                         overlapMs,
-                        latenessMs);
+                        latenessMs,
+                        stored);
     }
 
     private void log(final String heading, final List<?> lines) throws IOException {
@@ -377,7 +385,8 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
     @Override
     public void close() {
         try (ring;
-                pacemakers) {
+                pacemakers;
+                store) {
             replicas.close();
         }
     }

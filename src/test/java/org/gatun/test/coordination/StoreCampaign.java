@@ -156,13 +156,17 @@ abstract class StoreCampaign {
     }
 
     /** Restarts the servers one at a time. */
-    final void deployServers() throws Exception {
+    private void deployServers() throws Exception {
         for (final int node : nodes) {
-            servers.get(node).execute("close");
-            servers.get(node).kill();
-            startServer(node);
-            servers.get(node).execute("awaitReady");
+            restartServer(node);
         }
+    }
+
+    final void restartServer(final int node) throws Exception {
+        servers.get(node).execute("close");
+        servers.get(node).kill();
+        startServer(node);
+        servers.get(node).execute("awaitReady");
     }
 
     private void killServer(final Worker victim) throws Exception {
