@@ -71,7 +71,7 @@ final class ClientRequestDispatcherTest {
     void shouldRejectInvalidRequests() {
         formRing();
         final TestSession session = node.connect(CPG, 100);
-        assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(14, 16)));
+        assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(15, 16)));
         assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(-7, 16)));
         assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(CpgMessages.JOIN, 160)));
         assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, MemorySegment.ofArray(new byte[8])));

@@ -5,6 +5,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.server.ClientSession;
 
@@ -22,6 +23,8 @@ public final class TestSession implements ClientSession {
     private boolean discard;
     private long discarded;
     private boolean closed;
+    private boolean hasExited;
+    private boolean isInEngineProcess;
     private boolean isQueueing;
 
     public TestSession(final int pid) {
@@ -106,6 +109,24 @@ public final class TestSession implements ClientSession {
 
     public void setQueueing(final boolean queueing) {
         isQueueing = queueing;
+    }
+
+    public void exit() {
+        hasExited = true;
+    }
+
+    @Override
+    public BooleanSupplier exitCheck() {
+        return () -> hasExited;
+    }
+
+    public void moveIntoEngine() {
+        isInEngineProcess = true;
+    }
+
+    @Override
+    public boolean isInEngineProcess() {
+        return isInEngineProcess;
     }
 
     public boolean isClosed() {

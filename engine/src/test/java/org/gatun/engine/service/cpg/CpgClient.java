@@ -9,6 +9,7 @@ import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestSession;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.MailboxMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
@@ -50,6 +51,29 @@ final class CpgClient {
         Marshal.putLong(request, CpgMessages.JOIN_INCARNATION, incarnation);
         hasIncarnation = true;
         return error(call(request));
+    }
+
+    /** Joins with a secret that is derived from the pid, and returns the incarnation. */
+    long joinAsMailbox(final String group) {
+        final MemorySegment request = allocate(MailboxMessages.JOIN_LENGTH);
+        CpgMessages.putJoin(request, 0, bytes(group), pid, 0);
+        RequestHeader.put(request, 0, CpgMessages.JOIN, MailboxMessages.JOIN_LENGTH);
+        Marshal.putInt(request, MailboxMessages.JOIN_SECRET, pid);
+        hasIncarnation = true;
+        if (error(call(request)) != CsError.OK) {
+            throw new AssertionError("the join was refused");
+        }
+        return MailboxMessages.incarnation(
+                request.asSlice(MailboxMessages.JOIN_SECRET).toArray(ValueLayout.JAVA_BYTE));
+    }
+
+    void sendToMailbox(final int nodeId, final long incarnation, final String text) {
+        final MemorySegment request = allocate(MailboxMessages.SEND_DATA + text.length());
+        RequestHeader.put(request, 0, MailboxMessages.SEND, (int) request.byteSize());
+        Marshal.putLong(request, MailboxMessages.SEND_INCARNATION, incarnation);
+        Marshal.putInt(request, MailboxMessages.SEND_NODE_ID, nodeId);
+        request.asSlice(MailboxMessages.SEND_DATA).copyFrom(MemorySegment.ofArray(bytes(text)));
+        node.request(CpgService.ID, session, request);
     }
 
     CsError leave(final String group) {
@@ -170,6 +194,13 @@ final class CpgClient {
     }
 
     private String text(final MemorySegment event) {
+        if (ResponseHeader.id(event, 0) == MailboxMessages.EXIT_EVENT) {
+            return "exit " + Marshal.getLong(event, MailboxMessages.EVENT_INCARNATION);
+        }
+        if (ResponseHeader.id(event, 0) == MailboxMessages.MESSAGE_EVENT) {
+            return "mail " + Marshal.getLong(event, MailboxMessages.EVENT_INCARNATION) + ' '
+                    + data(event, MailboxMessages.EVENT_DATA, (int) event.byteSize() - MailboxMessages.EVENT_DATA);
+        }
         if (ResponseHeader.id(event, 0) == CpgMessages.RING_END_EVENT) {
             return "ring end";
         }

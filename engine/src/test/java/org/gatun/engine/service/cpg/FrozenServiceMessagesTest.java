@@ -21,6 +21,7 @@ import org.gatun.engine.service.TestSession;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.service.cmap.CmapService;
 import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.ipc.api.CsError;
@@ -39,7 +40,8 @@ final class FrozenServiceMessagesTest {
     private final TestRing ring = new TestRing();
     private final StatisticsMap statistics = new StatisticsMap();
     private final CmapService firstCmap = new CmapService(new StatisticsMap());
-    private final TestNode one = new TestNode(ring, 1, firstCmap, new CfgService(), new CpgService());
+    private final TestNode one = new TestNode(
+            ring, 1, firstCmap, new CfgService(), new CpgService(new ExitNotice(new byte[ExitNotice.SECRET_LENGTH])));
     private final TestNode two = new TestNode(ring, 2, new CmapService(statistics), new CfgService(), new CpgService());
     private final Map<String, byte[]> sent = new HashMap<>();
     /** What node 2 has received from node 1 since the last {@link #keep}. */
@@ -54,6 +56,7 @@ final class FrozenServiceMessagesTest {
         announceSummary();
         reload();
         joinAndSendDatagram();
+        useMailbox();
         new FrozenFrames("services.txt", sent, (name, bytes) -> bytes.length + " bytes").assertSentExcept(Set.of());
     }
 
@@ -107,6 +110,22 @@ final class FrozenServiceMessagesTest {
         ring.run();
         assertHasSender(receiver.events());
         keep("merge");
+    }
+
+    private void useMailbox() {
+        final CpgClient sender = new CpgClient(one, 101);
+        final CpgClient receiver = new CpgClient(two, 201);
+        sender.session().moveIntoEngine();
+        final long to = receiver.joinAsMailbox("m");
+        final long from = sender.joinAsMailbox("m");
+        ring.run();
+        sender.sendToMailbox(2, to, "call");
+        sender.session().exit();
+        sender.disconnect();
+        one.doWork(0);
+        ring.run();
+        assertTrue(receiver.events().containsAll(List.of("mail " + from + " call", "exit " + from)));
+        keep("mailbox");
     }
 
     private static void assertHasSender(final List<String> events) {
