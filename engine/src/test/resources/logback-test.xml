@@ -2,6 +2,6 @@
   <appender name="STDOUT" class="ch.qos.logback.core.ConsoleAppender">
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger %msg%n</pattern></encoder>
   </appender>
-  <logger name="KNET" level="OFF"/>
+  <logger name="org.gatun.engine.KNET" level="OFF"/>
   <root level="${gatun.test.log:-WARN}"><appender-ref ref="STDOUT"/></root>
 </configuration>

@@ -7,6 +7,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.runtime.logging.LogCatalogEntry;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +18,7 @@ public final class LogCapture implements AutoCloseable {
     private final Level before;
 
     public LogCapture(final String subsystem) {
-        logger = (Logger) LoggerFactory.getLogger(subsystem);
+        logger = (Logger) LoggerFactory.getLogger(Loggers.name(subsystem));
         before = logger.getLevel();
         logger.setLevel(Level.INFO);
         logger.setAdditive(false);

@@ -25,6 +25,7 @@ import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkState;
@@ -250,7 +251,7 @@ class PeerAddressMonitorTest {
 
     @Test
     void shouldLogAnUnresolvedNameOnce() {
-        final Logger logger = (Logger) LoggerFactory.getLogger("TOTEM");
+        final Logger logger = (Logger) LoggerFactory.getLogger(Loggers.name("TOTEM"));
         final ListAppender<ILoggingEvent> log = new ListAppender<>();
         final Level level = logger.getLevel();
         logger.setLevel(Level.WARN);

@@ -12,6 +12,7 @@ import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.runtime.EngineConfiguration;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.slf4j.Logger;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * @param logging the running logging system, which the caller must close
  */
 record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
-    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOGGER = LoggerFactory.getLogger(Loggers.name("MAIN"));
 
     /**
      * Reads the file, starts logging and validates the configuration.

@@ -7,6 +7,7 @@ import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.runtime.EngineHost;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.runtime.loop.PeriodicAgent;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * integration.
  */
 final class DaemonHost implements EngineHost {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = LoggerFactory.getLogger(Loggers.name("MAIN"));
 
     private final SystemSettings system;
     private final LoggingSystem logging;

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.runtime.loop.CoalescingTask;
 import org.gatun.engine.service.LogControl;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * C corosync's tool expects it.
  */
 final class DaemonLogControl implements LogControl {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = LoggerFactory.getLogger(Loggers.name("MAIN"));
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT);
     private static final int LINES_PER_BATCH = 256;
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.runtime.Closer;
 import org.gatun.engine.runtime.Engine;
 import org.gatun.engine.runtime.logging.LoggingSystem;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /** The daemon's entry point: {@code gatund [-c file] [-f] [-l file] [-t] [-v]}. Exit statuses are those of corosync(8). */
 public final class Gatund {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = LoggerFactory.getLogger(Loggers.name("MAIN"));
     private static final int EXIT_FATAL = 15;
     private static final int EXIT_LOCK_FILE = 17;
     private static final int EXIT_ALREADY_RUNNING = 18;

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.gatun.engine.log.Loggers;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.Signals;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * listener, which in this JVM runs from startup. Confined to the signal thread.
  */
 final class SigquitHandler {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = LoggerFactory.getLogger(Loggers.name("MAIN"));
 
     /**
      * How long SIGQUIT is ignored after a tool's. A tool repeats the signal at intervals of up to 1.4 s, and deletes its

@@ -1,6 +1,7 @@
 package org.gatun.engine.runtime.daemon;
 
 import java.util.function.IntSupplier;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.worker.Agent;
 import org.gatun.natives.linux.Errno;
 import org.slf4j.Logger;
@@ -11,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * never reports readiness. Confined to the ring thread.
  */
 final class SystemdReadyNotifier implements Agent {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = LoggerFactory.getLogger(Loggers.name("MAIN"));
     private static final long RETRY_INTERVAL_NS = 1_000_000_000L;
 
     private final IntSupplier systemd;

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.model.LogPriority;
 import org.gatun.engine.config.parser.FileErrorFormatter;
+import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +35,7 @@ final class LogOutput {
     /** The maximum number of messages per template and interval in a rate-limited output. */
     static final int LINES_PER_TEMPLATE = 100;
 
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = LoggerFactory.getLogger(Loggers.name("MAIN"));
     private static final String LOST = "Dropped {} log messages for {}: the output was too slow or not writable";
     private static final int LINES_MAX = 8192;
     /** The maximum number of templates tracked. The engine has fewer, but libraries may generate theirs dynamically. */

@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import org.gatun.engine.config.model.LogPriority;
 import org.gatun.engine.config.model.LogTarget;
 import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.log.Loggers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * The logback appender, which routes each message to the queues of the matching outputs. Thread-safe and non-blocking.
  */
 final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
-    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Logger LOG = LoggerFactory.getLogger(Loggers.name("MAIN"));
     private static final int FLIGHT_BYTES = 4 << 20;
     /**
      * The maximum number of log files with a thread. Closed files may hang, and clients can configure one new file

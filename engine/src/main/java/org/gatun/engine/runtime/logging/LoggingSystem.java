@@ -19,6 +19,7 @@ import org.gatun.engine.config.model.LogPriority;
 import org.gatun.engine.config.model.LogTarget;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.log.Loggers;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Syslog;
 import org.slf4j.LoggerFactory;
@@ -171,13 +172,14 @@ public final class LoggingSystem implements AutoCloseable {
         Level finest = level(settings, settings.common());
         for (final Map.Entry<String, LogTarget> entry : settings.subsystems().entrySet()) {
             final Level level = level(settings, entry.getValue());
-            if (context.exists(entry.getKey()) == null && finest.isGreaterOrEqual(level)) {
+            if (context.exists(Loggers.name(entry.getKey())) == null && finest.isGreaterOrEqual(level)) {
                 finest = level;
             }
         }
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(finest);
+        context.getLogger(Loggers.PARENT).setLevel(finest);
         // Use libknet's configured level even with a black box: its finest level logs every packet.
-        context.getLogger(LIBKNET).setLevel(level(settings.target(LIBKNET)));
+        context.getLogger(Loggers.name(LIBKNET)).setLevel(level(settings.target(LIBKNET)));
     }
 
     /** Returns TRACE if the black box is enabled, since it records everything, and otherwise the target's level. */

@@ -29,6 +29,7 @@ import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.Loggers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,8 +39,8 @@ import org.slf4j.LoggerFactory;
 class LoggingSystemTest {
     private static final String TIME =
             "(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) [0-3]\\d [0-2]\\d:[0-5]\\d:[0-6]\\d";
-    private static final Logger CPG = LoggerFactory.getLogger("CPG");
-    private static final Logger QUORUM = LoggerFactory.getLogger("QUORUM");
+    private static final Logger CPG = LoggerFactory.getLogger(Loggers.name("CPG"));
+    private static final Logger QUORUM = LoggerFactory.getLogger(Loggers.name("QUORUM"));
 
     @TempDir
     Path directory;
@@ -198,7 +199,7 @@ class LoggingSystemTest {
     void shouldKeepLinesOfEveryPriorityForTheBlackBox() throws ConfigurationException, IOException {
         start("timestamp: off");
         assertTrue(QUORUM.isTraceEnabled());
-        assertFalse(LoggerFactory.getLogger("KNET").isDebugEnabled());
+        assertFalse(LoggerFactory.getLogger(Loggers.name("KNET")).isDebugEnabled());
         QUORUM.trace("a finer {}", "line");
         assertEquals("", written());
         final Path file = directory.resolve("fdata");
@@ -214,7 +215,7 @@ class LoggingSystemTest {
         start("timestamp: off/to_syslog: no");
         logging.apply(settings("timestamp: off/to_syslog: no/debug: on/to_logfile: yes/logfile: @late"));
         CPG.debug("text");
-        assertTrue(LoggerFactory.getLogger("KNET").isDebugEnabled());
+        assertTrue(LoggerFactory.getLogger(Loggers.name("KNET")).isDebugEnabled());
         assertEquals("debug   [CPG   ] text\n", written());
         assertTrue(Files.exists(directory.resolve("late")));
     }
@@ -410,8 +411,8 @@ class LoggingSystemTest {
         start("timestamp: off/blackbox: off/to_syslog: no/logger_subsys {/subsys: LATE/debug: on/}");
         assertNull(((LoggerContext) LoggerFactory.getILoggerFactory()).exists("LATE"));
         assertFalse(QUORUM.isDebugEnabled());
-        LoggerFactory.getLogger("LATE").debug("shown");
-        LoggerFactory.getLogger("LATER").debug("hidden");
+        LoggerFactory.getLogger(Loggers.name("LATE")).debug("shown");
+        LoggerFactory.getLogger(Loggers.name("LATER")).debug("hidden");
         assertEquals("debug   [LATE  ] shown\n", written());
     }
 
