@@ -16,9 +16,9 @@ import org.gatun.ipc.api.ClientEndpoint;
  * }
  *
  * <p>The engine runs on its own daemon threads, which never block on the application. One process can run several
- * engines, as different nodes or in different clusters. The engine logs through SLF4J under corosync's subsystem names
- * ({@code TOTEM}, {@code CPG} …). It never exits the process or changes its priority, signal handling or memory
- * settings. Thread-safe.
+ * engines, as different nodes or in different clusters. The engine logs through SLF4J with one logger for each subsystem
+ * ({@code org.gatun.engine.TOTEM}, {@code org.gatun.engine.CPG} …). It never exits the process or changes its priority, signal handling or memory
+ * settings. It starts one small companion process, which tells the other nodes if this one is killed. Thread-safe.
  */
 public final class GatunEngine implements AutoCloseable {
     private final EmbeddedEngine engine;

@@ -212,7 +212,8 @@ public final class GatunEngineBuilder {
 
     /**
      * Starts the engine. The ring forms in the background, and {@link GatunEngine#connect} waits for it. While another
-     * process is bound to the node's address and port, the node stays isolated and logs the problem.
+     * process has the node's address and port, or this host lacks the address, the node forms no ring and logs the problem.
+     * With a transport other than the default, it terminates instead.
      *
      * @throws GatunException INVALID_PARAM if the configuration is invalid; INIT if the network cannot be set up or
      *     another engine already serves local clients
@@ -269,6 +270,10 @@ public final class GatunEngineBuilder {
         final StringBuilder nodeList = new StringBuilder();
         nodes.forEach((nodeId, addresses) -> {
             final StringBuilder keys = new StringBuilder("nodeid: " + nodeId);
+            if (links > 1) {
+                // With several links, each node needs a name.
+                keys.append("\nname: " + addresses[0]);
+            }
             for (int link = 0; link < addresses.length; link++) {
                 keys.append("\nring" + link + "_addr: " + addresses[link]);
             }

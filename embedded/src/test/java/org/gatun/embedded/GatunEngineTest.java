@@ -42,6 +42,7 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -91,7 +92,7 @@ class GatunEngineTest {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("gatun-")
-                        || List.of("configuration", "log-work", "client-cleanup", "ring-id", "history")
+                        || List.of("configuration", "log-work", "client-cleanup", "ring-id", "history", "exit-notifier")
                                 .contains(name))
                 .toList();
     }
@@ -172,6 +173,54 @@ class GatunEngineTest {
                 await("quorum", () -> gatun1.quorum().state().isQuorate());
             }
         }
+    }
+
+    @Test
+    void shouldFormNoRingUntilItHasItsAddress() {
+        final GatunEngineBuilder single =
+                GatunEngine.builder().node(1, "127.0.0.1").self(1).port(port);
+        final GatunEngine first = start(single);
+        first.connect().close();
+        final GatunEngine second = start(single);
+        assertHasNoRing(second);
+        assertHasNoRing(start(
+                GatunEngine.builder().node(1, "127.0.0.2", "127.0.0.1").self(1).port(port - 1)));
+        engines.getLast().close();
+
+        first.close();
+
+        try (Gatun gatun = second.connect()) {
+            gatun.quorum().await();
+        }
+    }
+
+    @Test
+    void shouldFormNoRingWithAddressOfAnotherHost() {
+        assertHasNoRing(
+                start(GatunEngine.builder().node(1, "198.51.100.77").self(1).port(port)));
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({"totem.transport, udpu", "totem.transport, udp", "gatun.knet_implementation, libknet"})
+    void shouldTerminateIfOtherTransportFindsAddressInUse(final String key, final String value) {
+        final GatunEngineBuilder same = builder(1).set(key, value);
+        start(same).connect().close();
+
+        final Throwable failure =
+                assertThrows(CompletionException.class, start(same).terminated().toCompletableFuture()::join);
+
+        assertTrue(failure.getMessage().contains("cannot open the ring sockets"), failure::toString);
+    }
+
+    private static void assertHasNoRing(final GatunEngine engine) {
+        final Executable connect = () -> Gatun.builder()
+                .endpoint(engine.endpoint())
+                .timeout(Duration.ofMillis(300))
+                .connect()
+                .close();
+        assertEquals(
+                CsError.TRY_AGAIN, assertThrows(GatunException.class, connect).error());
     }
 
     /** Groups learn about new nodes before their votes are counted. */

@@ -17,7 +17,7 @@ import org.gatun.ipc.transport.IpcTransportType;
 /**
  * The process that hosts an engine, and the process-wide operations available to it. It is either the daemon
  * ({@code DaemonHost}) or an application ({@link EmbeddedEngine}). Methods are called on the ring thread unless
- * noted otherwise. The defaults leave the process as it is: no logging setup, black box, watchdog or exit notice.
+ * noted otherwise. The defaults leave the process as it is: no logging setup, black box or watchdog.
  */
 public interface EngineHost {
     /**
@@ -68,7 +68,7 @@ public interface EngineHost {
     /** Called after each synchronisation, when the engine is ready to serve clients. */
     default void synchronised() {}
 
-    /** Returns true if the process exits when its engine stops, so that an exit notice can report the engine. */
+    /** Returns true if the process exits when its engine stops. Otherwise the engine cancels its exit notice when it stops. */
     default boolean exitsWithEngine() {
         return false;
     }

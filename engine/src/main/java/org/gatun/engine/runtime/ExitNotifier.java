@@ -27,13 +27,13 @@ import org.slf4j.Logger;
 
 /**
  * Arranges for the other members to receive this engine's {@link ExitNotice} when the process exits. A thread of its
- * own keeps an {@link ExitNoticeProcess} running, for the life of the process. Without a companion the other members fall
+ * own keeps an {@link ExitNoticeProcess} running, until the process exits or the notice is cancelled. Without a companion the other members fall
  * back to their timeouts.
  *
  * <p>A change of the recipients has taken effect when its method returns. A node takes the notice as proof that the
  * sender has been in no ring without it, so no later ring may run before that.
  *
- * <p>Confined to the ring thread. No method blocks.
+ * <p>Confined to the ring thread. Only {@link #cancel} blocks.
  */
 final class ExitNotifier {
     private static final Logger LOG = Loggers.get("MAIN");
@@ -47,6 +47,10 @@ final class ExitNotifier {
     private final KnetLinkStatusSource links;
     /** The interface index of each link, by link number. */
     private final Map<Integer, Integer> interfaces = new HashMap<>();
+
+    private final Thread supervisor =
+            Thread.ofPlatform().name("exit-notifier").daemon().unstarted(this::supervise);
+    private volatile boolean isCancelled;
 
     private TotemSettings settings;
     private int[] recipients = {};
@@ -76,7 +80,28 @@ final class ExitNotifier {
     }
 
     void start() {
-        Thread.ofPlatform().name("exit-notifier").daemon().start(this::supervise);
+        supervisor.start();
+    }
+
+    /** Ends the thread and the companion. The notice is never sent, even if the process exits right after this call. */
+    void cancel() {
+        // The companion's own check is not enough, because it cannot inspect a process with more privileges.
+        setRecipients(new int[0]);
+        isCancelled = true;
+        LockSupport.unpark(supervisor);
+        boolean isInterrupted = false;
+        // The supervisor may be opening the pipe by its number.
+        while (supervisor.isAlive()) {
+            try {
+                supervisor.join();
+            } catch (final InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        destinations.close();
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Sets the ids of the nodes to notify, and takes ownership of the array. The local node is skipped. */
@@ -103,10 +128,10 @@ final class ExitNotifier {
 
     private void supervise() {
         long backoffNs = 0;
-        while (true) {
+        while (!isCancelled) {
             final long startNs = System.nanoTime();
             try (ExitNoticeProcess companion = ExitNoticeProcess.start(BASH, notice, destinations)) {
-                while (true) {
+                while (!isCancelled) {
                     LockSupport.parkNanos(CHECK_INTERVAL_NS);
                     companion.checkAlive();
                 }
@@ -119,7 +144,7 @@ final class ExitNotifier {
             backoffNs = endNs - startNs > 2 * CHECK_INTERVAL_NS
                     ? 0
                     : Math.clamp(4 * backoffNs, CHECK_INTERVAL_NS, MAX_BACKOFF_NS);
-            while (System.nanoTime() - endNs < backoffNs) {
+            while (!isCancelled && System.nanoTime() - endNs < backoffNs) {
                 LockSupport.parkNanos(endNs + backoffNs - System.nanoTime());
             }
         }

@@ -12,8 +12,7 @@ import org.gatun.natives.linux.FileSyscalls;
 
 /**
  * A pipe that holds only the latest line, for a child process to read after this process has exited. Whenever this process
- * is killed, the pipe has that line or no complete line, and never an earlier one. It stays open for the life of the
- * process. Not thread-safe. No method blocks.
+ * is killed, the pipe has that line or no complete line, and never an earlier one. Not thread-safe. No method blocks.
  */
 record PipeMailbox(int readEnd, int writeEnd) {
     /** The default capacity of a pipe, so that one read empties it; see pipe(7). */
@@ -33,6 +32,11 @@ record PipeMailbox(int readEnd, int writeEnd) {
     /** Returns the path by which this process can open the pipe again. */
     File path() {
         return new File("/proc/self/fd/" + writeEnd);
+    }
+
+    void close() {
+        FileSyscalls.close(readEnd);
+        FileSyscalls.close(writeEnd);
     }
 
     /** Replaces the line. One that exceeds the capacity of the pipe stays incomplete. */

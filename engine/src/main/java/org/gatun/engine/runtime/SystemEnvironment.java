@@ -59,9 +59,16 @@ final class SystemEnvironment implements EngineEnvironment {
         process.initialize(logWork, this::background);
         transport = closer.add(createTransport(configuration), RingTransport::close);
         capabilities = OfferedExtensions.offered(gatun, transport);
-        exitNotifier = process.exitsWithEngine() && capabilities.contains(ProtocolExtension.EXIT_NOTICE)
+        exitNotifier = capabilities.contains(ProtocolExtension.EXIT_NOTICE)
                 ? ExitNotifier.create(configuration.totem(), transport.knetLinks())
                 : null;
+        if (!process.exitsWithEngine()) {
+            // A daemon has a lock file, but nothing else keeps a program from being started twice.
+            transport.requireOwnAddress();
+            if (exitNotifier != null) {
+                closer.add(exitNotifier, ExitNotifier::cancel);
+            }
+        }
         final WorkerThread clientFiles = closer.add(background("client-cleanup"), WorkerThread::shutdownAndAwait);
         server = closer.add(
                 new IpcServer(

@@ -25,6 +25,12 @@ public interface RingTransport extends TotemTransport, TransportControl, AutoClo
     void register(int epollDescriptor, long data, Runnable wake);
 
     /**
+     * Makes the transport start the ring only once this host has the address of a link, and no other socket has that of any.
+     * Must precede {@link #start}. {@code udpu} always behaves so.
+     */
+    default void requireOwnAddress() {}
+
+    /**
      * Starts the transport. Within 100 ms it reports the interface state to the ring, which starts the protocol.
      *
      * @param ring receives frames and transport events

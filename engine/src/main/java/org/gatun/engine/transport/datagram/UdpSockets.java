@@ -57,6 +57,20 @@ public final class UdpSockets {
         return address instanceof Inet6Address && address.isLinkLocalAddress();
     }
 
+    /** Returns 0 if an exclusive socket could be bound now, or else the errno, such as EADDRINUSE or EADDRNOTAVAIL. */
+    public static int tryBind(final InetAddress address, final int port, final int scopeId) {
+        int fd = -1;
+        try {
+            fd = open(address instanceof Inet6Address, 0);
+            bind(fd, address, port, scopeId);
+            return 0;
+        } catch (final LinuxException e) {
+            return e.errno();
+        } finally {
+            closeIfOpen(fd);
+        }
+    }
+
     /** Binds a socket. The interface index {@code scopeId} applies only to a link-local address. */
     public static void bind(final int fd, final InetAddress address, final int port, final int scopeId) {
         final boolean scoped = address.isLinkLocalAddress() || address.isMCLinkLocal();

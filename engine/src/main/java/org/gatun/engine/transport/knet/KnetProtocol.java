@@ -212,7 +212,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
     public int doWork(final long now) {
         advanceTo(now);
         int work = 0;
-        if (!reported && input != null) {
+        if (!reported && input != null && network.mayStartRing()) {
             reported = true;
             input.onInterfaceChange(true, now);
             work++;
@@ -241,7 +241,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
 
     /** Returns when {@link #doWork} is due next, which may be in the past. */
     public long nextDeadlineNs() {
-        if (!reported || receiver.isReplayDue()) {
+        if (!reported && network.mayStartRing() || receiver.isReplayDue()) {
             return nowNs;
         }
         final long nextNs =

@@ -3,9 +3,12 @@ package org.gatun.engine.transport.libknet;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.KnetSettings;
+import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.Loggers;
@@ -15,6 +18,7 @@ import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
+import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
 import org.gatun.engine.transport.nozzle.NozzleDeviceManager;
@@ -58,6 +62,7 @@ public final class LibknetTransport implements RingTransport {
     private int epollFd = -1;
     private long epollData;
     private boolean reported;
+    private boolean needsOwnAddress;
     private long reportNs;
 
     /**
@@ -78,6 +83,27 @@ public final class LibknetTransport implements RingTransport {
         routing.wake(wake);
         if (dataFd >= 0) {
             registerDataFd();
+        }
+    }
+
+    @Override
+    public void requireOwnAddress() {
+        needsOwnAddress = true;
+    }
+
+    /** libknet's sockets share their port and need no local address, so their bind proves nothing. */
+    private void checkOwnAddress() {
+        final List<Integer> errors = settings.links().stream()
+                .map(link ->
+                        UdpSockets.tryBind(link.bindAddress(), link.port(), interfaces.getOrDefault(link.link(), 0)))
+                .toList();
+        final int taken = errors.indexOf(LinuxAbi.EADDRINUSE);
+        if (taken >= 0 || !errors.contains(0)) {
+            final int failed = Math.max(0, taken);
+            final LinkSettings link = settings.links().get(failed);
+            throw new TransportFailedException(
+                    "cannot open the ring sockets: address=" + IpAddressFormatter.of(link.bindAddress()) + ", port="
+                            + link.port() + ", " + Errno.describe("bind", errors.get(failed)));
         }
     }
 
@@ -135,6 +161,9 @@ public final class LibknetTransport implements RingTransport {
             LOG.error("A libknet callback failed", failure);
         }
         if (!reported && knet != null && reportNs - nowNs <= 0) {
+            if (needsOwnAddress) {
+                checkOwnAddress();
+            }
             reported = true;
             topology.apply(settings);
             nozzle.apply(settings.knet().nozzle());

@@ -112,7 +112,9 @@ final class MulticastTransport extends SocketTransport {
         sendFd = UdpSockets.open(ipv6, BUFFER);
         for (final int fd : new int[] {multicastFd, tokenFd, sendFd}) {
             UdpSockets.setDscp(fd, ipv6, link.dscp());
-            UdpSockets.enable(fd, LinuxAbi.SO_REUSEADDR);
+            if (fd != tokenFd || !needsOwnAddress) {
+                UdpSockets.enable(fd, LinuxAbi.SO_REUSEADDR);
+            }
         }
         UdpSockets.setPriority(tokenFd);
         UdpSockets.enableErrors(sendFd, ipv6);

@@ -75,6 +75,9 @@ public abstract class SocketTransport implements RingTransport {
     private final RejectedSources rejectedSources = new RejectedSources();
     private final RateLimiter warningLimit = new RateLimiter(BIND_RETRIES, WARNING_INTERVAL_NS);
 
+    /** See {@link #requireOwnAddress}. */
+    boolean needsOwnAddress;
+
     private int port;
     private boolean blockUnlistedIps;
     private TransportListener input;
@@ -117,6 +120,11 @@ public abstract class SocketTransport implements RingTransport {
                 : new MulticastTransport(settings);
         settings.nodes().forEach(transport::addMember);
         return transport;
+    }
+
+    @Override
+    public final void requireOwnAddress() {
+        needsOwnAddress = true;
     }
 
     /** Starts the transport. The sockets are opened 100 ms later, or as soon as the interface is known. */
@@ -408,7 +416,7 @@ public abstract class SocketTransport implements RingTransport {
     }
 
     private void interfaceDown(final long nowNs) {
-        if (reportedUp == null && !usesIpMulticast()) {
+        if (reportedUp == null && (needsOwnAddress || !usesIpMulticast())) {
             throw new TransportFailedException(
                     "no local interface that is up has this node's ring0_addr or bindnetaddr: address="
                             + IpAddressFormatter.of(link.bindAddress()));

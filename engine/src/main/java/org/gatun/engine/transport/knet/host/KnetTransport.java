@@ -74,6 +74,11 @@ public final class KnetTransport extends KnetProtocol implements RingTransport {
     }
 
     @Override
+    public void requireOwnAddress() {
+        network.requireOwnAddress();
+    }
+
+    @Override
     public void start(final TransportListener ring, final long nowNs) {
         handshakes.start();
         super.start(ring, nowNs);

@@ -30,6 +30,8 @@ final class UdpNetwork implements DatagramNetwork {
     private int epollFd = -1;
     private long epollData;
     private boolean bindPending;
+    private boolean reservesAddresses;
+    private boolean awaitsAddress;
     private long bindRetryNs;
     private int receiveBufferBytes = UdpPort.BUFFER;
     private boolean smallBufferLogged;
@@ -106,14 +108,33 @@ final class UdpNetwork implements DatagramNetwork {
 
     /** Retries binding the link sockets that could not be bound. */
     void doWork(final long nowNs) {
-        if (bindPending && bindRetryNs - nowNs <= 0) {
+        if ((bindPending || awaitsAddress) && bindRetryNs - nowNs <= 0) {
             bindRetryNs = nowNs + BIND_RETRY_NS;
             bindAll();
+            awaitsAddress = awaitsAddress
+                    && (Arrays.stream(ports).anyMatch(UdpPort::isTaken)
+                            || Arrays.stream(ports).noneMatch(UdpPort::isBoundLocally));
         }
     }
 
+    /** See {@link org.gatun.engine.transport.RingTransport#requireOwnAddress}. */
+    void requireOwnAddress() {
+        reservesAddresses = true;
+        awaitsAddress = true;
+    }
+
+    @Override
+    public boolean reservesAddresses() {
+        return reservesAddresses;
+    }
+
+    @Override
+    public boolean mayStartRing() {
+        return !awaitsAddress;
+    }
+
     long nextDeadlineNs() {
-        return bindPending ? bindRetryNs : Long.MAX_VALUE;
+        return bindPending || awaitsAddress ? bindRetryNs : Long.MAX_VALUE;
     }
 
     /** Reads one batch from a port's socket into the protocol and returns the number of messages read. */

@@ -39,6 +39,8 @@ final class UdpPort implements DatagramPort {
     private int fd = -1;
     private int interfaceIndex;
     private boolean failureLogged;
+    /** The errno of the last failed {@link #bind}, or 0. */
+    private int bindError;
 
     UdpPort(final Arena arena, final SendFailureDetector detector) {
         this.sending = new BatchSender(arena, detector);
@@ -57,6 +59,7 @@ final class UdpPort implements DatagramPort {
     void configure(final LinkSettings settings) {
         link = settings;
         failureLogged = false;
+        bindError = 0;
     }
 
     /** Sets the interface index, or 0 if it is unknown. Closes a socket that is bound to another interface. */
@@ -86,6 +89,7 @@ final class UdpPort implements DatagramPort {
             UdpSockets.bind(fd, link.bindAddress(), link.port(), interfaceIndex);
             UdpSockets.register(fd, epollFd, epollData);
         } catch (final LinuxException e) {
+            bindError = e.errno();
             fd = UdpSockets.closeIfOpen(fd);
             if (!failureLogged) {
                 failureLogged = true;
@@ -101,6 +105,16 @@ final class UdpPort implements DatagramPort {
 
     boolean isBound() {
         return fd >= 0;
+    }
+
+    /** Returns whether another socket had the address and port at the last {@link #bind}. */
+    boolean isTaken() {
+        return needsBind() && bindError == LinuxAbi.EADDRINUSE;
+    }
+
+    /** Returns whether the socket is bound, and to an address that this host has. */
+    boolean isBoundLocally() {
+        return isBound() && UdpSockets.tryBind(link.bindAddress(), 0, interfaceIndex) == 0;
     }
 
     int descriptor() {

@@ -113,6 +113,9 @@ public final class LinkTable {
             }
         }
         links = List.copyOf(next);
+        if (network.reservesAddresses()) {
+            configured.stream().filter(link -> link.bindAddress() != null).forEach(this::socket);
+        }
         closeUnusedSockets();
         selectLinks();
     }

@@ -13,6 +13,16 @@ public interface DatagramNetwork {
      */
     DatagramPort open(LinkSettings link);
 
+    /** Returns whether a link needs its socket even without a peer, to keep other engines from using the address. */
+    default boolean reservesAddresses() {
+        return false;
+    }
+
+    /** Returns false while the node must form no ring, because its address may belong to another engine. */
+    default boolean mayStartRing() {
+        return true;
+    }
+
     /** Returns the size of the smallest receive buffer among the open ports, in bytes. */
     int receiveBufferBytes();
 
