@@ -27,6 +27,9 @@ import org.gatun.ipc.api.IpcEndpoint;
 final class ClientScenario {
     static final String GROUP = "client-path";
 
+    /** Differs from the port of the host's daemon. */
+    private static final int EMBEDDED_PORT = 5505;
+
     private static final int MESSAGES = 500;
     private static final long IDLE_NS = 200_000_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -43,7 +46,11 @@ final class ClientScenario {
         final ClientScenario scenario = new ClientScenario(
                 arguments[1].equals("daemon")
                         ? IpcEndpoint.standard()
-                        : GatunEngine.builder().node(1, "127.0.0.1").start().endpoint());
+                        : GatunEngine.builder()
+                                .node(1, "127.0.0.1")
+                                .port(EMBEDDED_PORT)
+                                .start()
+                                .endpoint());
         try {
             System.out.println("result "
                     + switch (arguments[0]) {

@@ -5,19 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.gatun.Gatun;
 import org.gatun.Group;
+import org.gatun.Member;
+import org.gatun.View;
 import org.gatun.embedded.GatunEngine;
 import org.gatun.embedded.GatunEngineBuilder;
 import org.gatun.examples.SmallCluster;
+import org.gatun.spi.Mailbox;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
@@ -63,6 +68,32 @@ class EmbeddedEngineTest {
         return builder;
     }
 
+    private static void sendToAllMailboxes(final Gatun gatun) {
+        final CompletableFuture<Integer> length = new CompletableFuture<>();
+        final Mailbox.Listener listener = new Mailbox.Listener() {
+            @Override
+            public void onOpen(final Mailbox mailbox) {}
+
+            @Override
+            public void onMessage(final Member from, final ByteBuffer message) {
+                length.complete(message.remaining());
+            }
+
+            @Override
+            public void onView(final View view) {}
+
+            @Override
+            public void onDisconnect() {}
+
+            @Override
+            public void onClose() {}
+        };
+        try (Mailbox mailbox = ((Mailbox.Provider) gatun).openMailbox("mail", listener)) {
+            assertTrue(mailbox.offerToAll(new byte[Mailbox.MAX_MESSAGE_BYTES]));
+            assertEquals(Mailbox.MAX_MESSAGE_BYTES, length.join());
+        }
+    }
+
     /** The embedded engine replaces the daemon of node 1. */
     @Test
     @Tag("interop")
@@ -79,6 +110,8 @@ class EmbeddedEngineTest {
                             "mixed", (from, message) -> messages.add(from.nodeId() + ": " + UTF_8.decode(message)))) {
                 gatun.quorum().await();
                 await(cluster, "both are members", () -> group.view().members().size() == 2);
+                // C corosync must pass over this message and deliver the next.
+                sendToAllMailboxes(gatun);
                 group.send("\u0001gatun-mark java");
                 peer.await("end start n=0", WAIT_TIMEOUT);
                 peer.command("mark c");
