@@ -20,7 +20,7 @@ public interface StateMachine {
      * An {@link Error} stops the replica; see {@link ReplicaOptions#withSkippedIndexes}. Replicas compare their results
      * and failures, and report a difference in the log and in {@link ReplicaStatus#divergedNodes}.
      *
-     * @param index the command's position in the log, which serves as a fencing token. It is positive and grows with
+     * @param index the command's position in the log, which serves as a fencing token. It is positive, below 2^53, and grows with
      *     each command, though not always by one. It also grows after the state was lost,
      *     provided that no node's clock is wrong by more than the age of the lost state. A survivor's last commands
      *     before {@link #onRecovery} may repeat an index of the lost state; their submitters receive no result

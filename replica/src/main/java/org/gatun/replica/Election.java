@@ -271,7 +271,7 @@ final class Election {
             return null;
         }
         final long origin = positions.values().stream()
-                .mapToLong(position -> Math.max(position.clockNs(), position.index() + 1))
+                .mapToLong(position -> Math.max(position.clockUs(), position.index() + 1))
                 .max()
                 .orElseThrow();
         final VoterSet former = lost.start.voters();

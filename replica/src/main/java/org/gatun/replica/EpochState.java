@@ -137,7 +137,7 @@ final class EpochState {
 
     /** Votes for all delivered batches when they are stable. Those that arrive meanwhile share the next write. */
     private void sync() {
-        if (!hasJoined || isSyncing || stable == received) {
+        if (!hasJoined || isSyncing || stable == received || !context.clock.hasReached(last.index)) {
             return;
         }
         isSyncing = true;
@@ -179,6 +179,8 @@ final class EpochState {
 
     /** Multicasts the vote if there is progress. That repairs lost datagrams, and informs the idle replicas. */
     void onTick() {
+        // A vote may have waited for the clock.
+        sync();
         if (stable > announced || stable >= 0 && context.outcomes.lastIndex() > announcedIndex) {
             announce();
         }

@@ -111,7 +111,9 @@ final class GroupReplica implements Replica {
                 disk,
                 host,
                 new SecureRandom()::nextLong,
-                new LogClock(() -> ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()), System::nanoTime)));
+                new LogClock(
+                        () -> ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()),
+                        () -> TimeUnit.NANOSECONDS.toMicros(System.nanoTime()))));
     }
 
     private String groupName() {

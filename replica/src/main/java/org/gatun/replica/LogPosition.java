@@ -7,7 +7,7 @@ import java.util.Map;
  * What a replica reports in an election, and keeps in its directory.
  *
  * @param promised the highest epoch number that it had seen before
- * @param clockNs the reading of its {@link LogClock}
+ * @param clockUs the reading of its {@link LogClock}
  * @param directory the random id of its directory. A replica in memory has a negative one, which ends with it
  * @param epoch the epoch that it has last joined
  * @param index the last index of its log
@@ -17,7 +17,7 @@ import java.util.Map;
  */
 record LogPosition(
         long promised,
-        long clockNs,
+        long clockUs,
         long directory,
         StateIdentity state,
         Epoch epoch,
@@ -64,7 +64,7 @@ record LogPosition(
     }
 
     ByteBuffer put(final ByteBuffer buffer) {
-        state.put(buffer.put(FORMAT).putLong(promised).putLong(clockNs).putLong(directory));
+        state.put(buffer.put(FORMAT).putLong(promised).putLong(clockUs).putLong(directory));
         epoch.put(buffer).putLong(index).put((byte) flags).putInt(voterCount);
         voters.put(buffer);
         return Progress.putAll(buffer, votes);
@@ -72,7 +72,7 @@ record LogPosition(
 
     LogPosition with(final VoterSet newVoters, final Map<Long, Progress> newVotes) {
         return new LogPosition(
-                promised, clockNs, directory, state, epoch, index, flags, voterCount, newVoters, newVotes);
+                promised, clockUs, directory, state, epoch, index, flags, voterCount, newVoters, newVotes);
     }
 
     boolean has(final int flag) {

@@ -38,13 +38,13 @@ final class ReplicaContext {
     final ApplierQueue applier;
     final LogStore store;
     final ReplicatedLog log;
+    final LogClock clock;
     /** This replica in the last view, or {@code null} before the first. */
     Member self;
 
     long ticks;
 
     private final LongSupplier random;
-    private final LogClock clock;
     /** The last vote of each voter's directory that this replica has seen. */
     private final Map<Long, Progress> votes = new HashMap<>();
     /** The node that the directory belongs to, or 0 until it is known. */
@@ -128,7 +128,7 @@ final class ReplicaContext {
                 | (wasActive ? LogPosition.ACTIVE : 0);
         return new LogPosition(
                 promised,
-                clock.nowNs(),
+                clock.nowUs(),
                 directory,
                 state,
                 epoch,

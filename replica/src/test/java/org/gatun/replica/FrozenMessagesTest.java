@@ -40,7 +40,9 @@ final class FrozenMessagesTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final int VOTERS = 3;
     /** The first log index. */
-    private static final long WALL_CLOCK_NS = 1_000_000;
+    private static final long WALL_CLOCK_US = 1_000_000;
+    /** A replica votes only for indexes that its clock has reached. Only a promise has the reading. */
+    private static final long CLOCK_LEAD_US = 1000;
     /** About three batches, so that only a replica that has just left can catch up without a snapshot. */
     private static final long LOG_BYTES = 500;
 
@@ -56,6 +58,7 @@ final class FrozenMessagesTest {
 
     private List<Node> view = List.of();
     private String step = "start";
+    private boolean isPromising;
 
     FrozenMessagesTest() throws IllegalAccessException {
         for (final Field field : ReplicaMessages.class.getDeclaredFields()) {
@@ -238,7 +241,9 @@ final class FrozenMessagesTest {
                     null,
                     this,
                     () -> (long) step.hashCode() << Integer.SIZE | pid << 2,
-                    new LogClock(() -> WALL_CLOCK_NS * (step.equals("recovery") ? 2 : 1), () -> 0)));
+                    new LogClock(
+                            () -> WALL_CLOCK_US * (step.equals("recovery") ? 2 : 1) + (isPromising ? 0 : CLOCK_LEAD_US),
+                            () -> 0)));
         }
 
         SubmittedCommand submit(final long command) {
@@ -269,7 +274,10 @@ final class FrozenMessagesTest {
             sent.add(hex);
             final String kind = kinds.get(ReplicaMessages.getKind(ByteBuffer.wrap(bytes)));
             named.put(step + "/" + kind, hex);
-            events.add(() -> receivers.forEach(node -> node.core.onMessage(member, ByteBuffer.wrap(bytes))));
+            events.add(() -> {
+                isPromising = kind.equals("PREPARE");
+                receivers.forEach(node -> node.core.onMessage(member, ByteBuffer.wrap(bytes)));
+            });
         }
 
         @Override

@@ -42,13 +42,13 @@ class OperatorMistakeTest extends ScriptedGroupTest {
     @ValueSource(ints = {1, 3})
     void shouldRefuseTheDirectoryOfAnotherCluster(final int foreignVoters) {
         seed = 100;
-        wallClockNs = 1_000_000_000;
+        wallClockUs = 1_000_000_000;
         start(foreignVoters, true);
         commit(1, 20);
         tick(2);
         final SimulatedDisk foreign = group.process(1).disk;
         seed = 0;
-        wallClockNs = 0;
+        wallClockUs = 0;
         lastCommand = 0;
         start(3, true);
         group.kill(3);

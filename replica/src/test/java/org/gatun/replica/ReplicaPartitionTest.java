@@ -267,13 +267,13 @@ class ReplicaPartitionTest {
     /** The state begins while the clocks are fast, and its survivor lacks the last commands. */
     @Test
     void shouldNotRepeatAnIndexAfterTheClocksWereSetBackIfAReplicaSurvives() {
-        final long errorNs = TimeUnit.HOURS.toNanos(1);
+        final long errorUs = TimeUnit.HOURS.toMicros(1);
         group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(3));
-        group.stepWallClocks(errorNs);
+        group.stepWallClocks(errorUs);
         IntStream.rangeClosed(1, 3).forEach(group::start);
         separate();
         submit(1, 7);
-        group.stepWallClocks(-errorNs);
+        group.stepWallClocks(-errorUs);
         separate(3);
         submit(1, 8);
         submit(1, 9);

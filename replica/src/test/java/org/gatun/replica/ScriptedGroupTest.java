@@ -19,13 +19,13 @@ abstract class ScriptedGroupTest {
     long lastCommand;
     long maxBacklogBytes = Long.MAX_VALUE;
     long seed;
-    long wallClockNs;
+    long wallClockUs;
 
     /** Starts the voters, and commits the first command. */
     final void start(final int nodes, final boolean isDurable) {
         group = new SimulatedGroup(new SplittableRandom(nodes + seed), PartitionPolicy.majority(nodes));
         group.setMaxBacklogBytes(maxBacklogBytes);
-        group.stepWallClocks(wallClockNs);
+        group.stepWallClocks(wallClockUs);
         if (isDurable) {
             group.setDurable();
         }

@@ -74,7 +74,7 @@ final class SimulatedGroup {
                     disk,
                     this,
                     random::nextLong,
-                    new LogClock(() -> wallClockOffsetNs + clockNs + member.nodeId() * CLOCK_SKEW_NS, () -> clockNs));
+                    new LogClock(() -> wallClockOffsetUs + clockUs + member.nodeId() * CLOCK_SKEW_US, () -> clockUs));
             core = new ReplicaCore(context);
             try {
                 context.load();
@@ -177,7 +177,7 @@ final class SimulatedGroup {
         }
 
         private void deliver(final Sent sent) {
-            clockNs += DELIVERY_NS;
+            clockUs += areClocksStopped ? 0 : DELIVERY_US;
             handle(() ->
                     core.onMessage(sent.from(), ByteBuffer.wrap(sent.message().array())));
         }
@@ -205,9 +205,9 @@ final class SimulatedGroup {
     private static final int MIN_LOG_BYTES = 1500;
 
     private static final int SLOWNESS = 20;
-    private static final long DELIVERY_NS = 1000;
+    private static final long DELIVERY_US = 1000;
     /** Less than the age of any state, as fencing tokens assume. */
-    private static final long CLOCK_SKEW_NS = 100;
+    private static final long CLOCK_SKEW_US = 100;
 
     private final SplittableRandom random;
     private final PartitionPolicy rule;
@@ -221,8 +221,9 @@ final class SimulatedGroup {
     private int nextPid = 1;
     private int datagramFaultOneIn;
     private Set<Long> skippedIndexes = Set.of();
-    private long clockNs;
-    private long wallClockOffsetNs;
+    private long clockUs;
+    private boolean areClocksStopped;
+    private long wallClockOffsetUs;
     private Consumer<Process> afterDelivery = process -> {};
 
     SimulatedGroup(final SplittableRandom random, final PartitionPolicy rule) {
@@ -282,9 +283,14 @@ final class SimulatedGroup {
         return datagramFaultOneIn > 0 && random.nextInt(datagramFaultOneIn) == 0;
     }
 
+    /** Makes deliveries take no time from now on. */
+    void stopClocks() {
+        areClocksStopped = true;
+    }
+
     /** Steps the wall clocks of all nodes. */
-    void stepWallClocks(final long deltaNs) {
-        wallClockOffsetNs += deltaNs;
+    void stepWallClocks(final long deltaUs) {
+        wallClockOffsetUs += deltaUs;
     }
 
     /** Starts a process, which joins a view at the next {@link #partition}. */
