@@ -134,10 +134,12 @@ final class Applier {
     }
 
     private static ReplicaFailure stop(final String method, final long index, final Throwable cause) {
-        return new ReplicaFailure(
-                method + " threw " + cause + " at log index " + index + ". If that stops every replica, fix the cause,"
-                        + " or restart all of them with ReplicaOptions.withSkippedIndexes(Set.of(" + index + "L))",
-                cause);
+        // A command that has met a full heap is rarely its cause, and other replicas may have acknowledged it.
+        final String remedy = cause instanceof OutOfMemoryError
+                ? "Restart this replica with a larger heap (-Xmx)"
+                : "Fix the cause, and restart this replica. If a command stops every replica of your own state machine,"
+                        + " restart all of them with ReplicaOptions.withSkippedIndexes(Set.of(" + index + "L))";
+        return new ReplicaFailure(method + " threw " + cause + " at log index " + index + ". " + remedy, cause);
     }
 
     private static Result failure(final String text, final Exception cause) {

@@ -11,11 +11,13 @@ enum Refusal {
     OUTDATED("its directory is outdated: this node has since voted with another one, or with a newer copy of this one."
             + " Use the current directory. If that is lost for good, " + Refusal.REPLACE),
     DIVERGED("it has committed commands that the other replicas lack, so some replica has voted with an outdated copy"
-            + " of its directory. To keep this history, start all other replicas with empty directories and"
-            + " ReplicaOptions.withReplacedDirectory, and call recoverFromSurvivor. To discard it, " + Refusal.REPLACE),
+            + " of its directory. To keep this history, start all other replicas with empty directories and "
+            + Refusal.OPTION + ". Then run \"gatun store recover\" (in Java, recoverFromSurvivor). To discard it, "
+            + Refusal.REPLACE),
     DUPLICATE("another replica of this state runs on this node, and only one can vote. Stop that one first");
 
-    private static final String REPLACE = "start once with an empty directory and ReplicaOptions.withReplacedDirectory";
+    private static final String OPTION = "--replaced-directory (in Java, ReplicaOptions.withReplacedDirectory)";
+    private static final String REPLACE = "start once with an empty directory and " + OPTION;
 
     private final String text;
 
