@@ -139,6 +139,8 @@
             <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm} @{jacoco.agent}</argLine>
             <systemPropertyVariables>
               <jazzer.hooks>false</jazzer.hooks>
+              <!-- This discards what replicas and stores log through System.Logger. -->
+              <java.util.logging.config.class>java.lang.Object</java.util.logging.config.class>
               <slf4j.internal.verbosity>ERROR</slf4j.internal.verbosity>
               <gatun.tier>${tests.tier}</gatun.tier>
             </systemPropertyVariables>

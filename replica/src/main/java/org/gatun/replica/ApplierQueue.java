@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -158,7 +159,7 @@ final class ApplierQueue {
         try {
             return step.call();
         } catch (final Throwable e) {
-            host.warn("cannot take a snapshot", e);
+            host.log(Level.WARNING, "cannot take a snapshot", e);
             host.update(() -> onFailure.accept(e));
             return null;
         }

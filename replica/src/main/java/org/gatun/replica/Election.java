@@ -287,6 +287,23 @@ final class Election {
                 choice == Outcome.RECOVER_FROM_SNAPSHOT ? coordinator : lost.leader);
     }
 
+    /** Describes a decision for the log. */
+    String summarize(final Decision decision) {
+        if (!decision.outcome().beginsEpoch()) {
+            return "unavailable: " + describe(decision);
+        }
+        final String action = switch (decision.outcome()) {
+            case INITIALIZE -> "creates the state";
+            case RECOVER_FROM_SURVIVOR -> "recovers the state from the copy";
+            case RECOVER_FROM_SNAPSHOT -> "recovers the state from a snapshot";
+            default -> "continues the log";
+        };
+        final LogPosition start = decision.start();
+        return "epoch " + epoch.number() + " " + action + " on node "
+                + Integer.toUnsignedString(decision.leader().nodeId()) + ": index=" + start.index() + " state="
+                + start.state() + " voters=" + start.voters().all();
+    }
+
     /** Describes why a decision begins no epoch. */
     String describe(final Decision decision) {
         if (decision.outcome() == Outcome.CONFLICT) {

@@ -82,13 +82,16 @@ final class EventMonitor {
 
     /** Returns the exception with which calls fail once the replica has stopped. */
     GatunException reason() {
-        final String prefix = "replica " + name + " has failed: ";
-        return switch (failure) {
-            case null -> new GatunException("replica " + name + " is closed", CsError.BAD_HANDLE);
-            case final ReplicaFailure e ->
-                new GatunException(prefix + e.getMessage(), CsError.FAILED_OPERATION, e.getCause());
-            default -> new GatunException(prefix + failure, CsError.FAILED_OPERATION, failure);
-        };
+        return hasFailed()
+                ? new GatunException(
+                        "replica " + name + " has failed: " + describeFailure(),
+                        CsError.FAILED_OPERATION,
+                        failure instanceof ReplicaFailure ? failure.getCause() : failure)
+                : new GatunException("replica " + name + " is closed", CsError.BAD_HANDLE);
+    }
+
+    String describeFailure() {
+        return failure instanceof ReplicaFailure ? failure.getMessage() : String.valueOf(failure);
     }
 
     /** Evaluates a condition under the lock, now and after each event, until it returns a value. */

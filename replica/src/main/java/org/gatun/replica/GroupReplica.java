@@ -2,6 +2,7 @@ package org.gatun.replica;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -272,7 +273,15 @@ final class GroupReplica implements Replica {
         }
         complete(done);
         if (hasFailed) {
-            close();
+            try {
+                // No event follows a failure, so this runs once, and the log no longer changes.
+                host.log(
+                        Level.ERROR,
+                        "stopped at log index " + core.context.log.length() + ": " + monitor.describeFailure(),
+                        monitor.reason().getCause());
+            } finally {
+                close();
+            }
         }
     }
 
@@ -475,7 +484,7 @@ final class GroupReplica implements Replica {
             throw new GatunException(
                     "replica " + name
                             + " has an intact state, which was not replaced. To replace it, stop all replicas,"
-                            + " start them with empty directories, and recover before any of them calls initialize",
+                            + " start them with empty directories, and recover before a new state is created",
                     CsError.EXIST);
         }
     }

@@ -1,5 +1,6 @@
 package org.gatun.replica;
 
+import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,7 +67,8 @@ final class OutcomeComparison {
         }
         ahead.remove(other);
         if (checksums.getOrDefault(index, checksum) != checksum && diverged.add(other)) {
-            host.warn(
+            host.log(
+                    Level.WARNING,
                     "commands up to log index " + index + " have had other outcomes on node " + other.nodeId()
                             + " than here, so the states may differ. Either apply is not deterministic, or the nodes run"
                             + " different releases or skip different indexes",

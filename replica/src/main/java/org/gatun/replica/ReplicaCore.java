@@ -14,6 +14,7 @@ import static org.gatun.replica.ReplicaMessages.TRANSFER_REQUEST;
 import static org.gatun.replica.ReplicaMessages.TRANSFER_STATUS;
 import static org.gatun.replica.ReplicaMessages.VOTE;
 
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +81,8 @@ final class ReplicaCore {
     private VoterSet wantedVoters;
     /** Set while the last decision was STATE_LOST, even during the next election. */
     private StateLostException loss;
+    /** The line of the last decision. Elections that keep failing for one reason log it once. */
+    private String loggedDecision = "";
 
     ReplicaCore(final ReplicaContext context) {
         this.context = context;
@@ -259,6 +262,13 @@ final class ReplicaCore {
                 + (epoch == null ? 0 : epoch.bufferedBytes());
         // Only at a tick, because a burst of resent commands may exceed the limit for a moment.
         if (backlogBytes > context.settings.maxBacklogBytes()) {
+            if (state != ReplicaState.WITHDRAWN) {
+                host.log(
+                        Level.WARNING,
+                        "stops voting until it has caught up: " + backlogBytes
+                                + " bytes wait for its disk or its state machine",
+                        null);
+            }
             leaveEpoch(ReplicaState.WITHDRAWN);
             election = null;
         } else if (state == ReplicaState.WITHDRAWN) {
@@ -432,6 +442,7 @@ final class ReplicaCore {
         leaveEpoch(ReplicaState.ELECTING);
         election.idleTicks = 0;
         decision = next;
+        logDecision();
         transfers = new Transfers(context, election.epoch, next.start(), this::sources, this::onTransfer);
         if (next.outcome().beginsEpoch()) {
             epoch = new EpochState(context, election.epoch, next.start(), this::onReady);
@@ -447,6 +458,18 @@ final class ReplicaCore {
         }
         if (election.positions.containsKey(context.self)) {
             followDecision();
+        }
+    }
+
+    private void logDecision() {
+        final String line = election.summarize(decision);
+        if (!line.equals(loggedDecision)) {
+            loggedDecision = line;
+            // Replicas without a state wait for each other at each first start.
+            final boolean isRoutine = decision.outcome() == Outcome.CONTINUE
+                    || decision.outcome() == Outcome.INITIALIZE
+                    || !decision.start().hasState();
+            host.log(isRoutine ? Level.INFO : Level.WARNING, line, null);
         }
     }
 

@@ -1,5 +1,6 @@
 package org.gatun.replica;
 
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 
 /**
@@ -33,6 +34,6 @@ interface ReplicaHost {
     /** Runs an event of the core between two others, on the calling thread. Called only from tasks. */
     void update(Runnable event);
 
-    /** Logs a warning, with a cause or {@code null}. Thread-safe. */
-    void warn(String message, Throwable cause);
+    /** Logs a line, with a cause or {@code null}. Thread-safe. */
+    void log(Level level, String message, Throwable cause);
 }

@@ -5,6 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.gatun.GatunException;
@@ -14,12 +18,24 @@ import org.gatun.spi.DatagramGroup;
 
 /** The threads and the group of a {@link GroupReplica}. Each thread starts when it is first needed. */
 final class ThreadedHost implements ReplicaHost {
+    private static final int MAX_QUEUED_LINES = 1000;
+
     private final String name;
     private final Consumer<Runnable> events;
     private final Consumer<Runnable> guard;
     private final BiConsumer<Long, GatunException> onRefused;
     private final Map<Worker, TaskThread> workers = new EnumMap<>(Worker.class);
     private final Outbox outbox = new Outbox();
+    /** A blocked appender must not delay an event, so it loses the oldest lines. The thread exits when it is idle. */
+    private final Executor logWriter = new ThreadPoolExecutor(
+            0,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(MAX_QUEUED_LINES),
+            Thread.ofPlatform().name("gatun-replica-log").daemon().factory(),
+            new ThreadPoolExecutor.DiscardOldestPolicy());
+
     private volatile DatagramGroup group;
     private volatile Thread sender;
     /** Whether {@link #shutdown} is queueing the last write. Guarded by the core's lock. */
@@ -90,7 +106,7 @@ final class ThreadedHost implements ReplicaHost {
         try {
             write.run();
         } catch (final RuntimeException e) {
-            warn("cannot store the last commit index", e);
+            log(Level.WARNING, "cannot store the last commit index", e);
         }
     }
 
@@ -100,13 +116,9 @@ final class ThreadedHost implements ReplicaHost {
     }
 
     @Override
-    public void warn(final String message, final Throwable cause) {
-        // A blocked log must not delay an event.
-        Thread.ofPlatform()
-                .name("gatun-replica-log")
-                .daemon()
-                .start(() -> System.getLogger(Replica.class.getName())
-                        .log(Level.WARNING, "Replica " + name + ": " + message, cause));
+    public void log(final Level level, final String message, final Throwable cause) {
+        logWriter.execute(
+                () -> System.getLogger(Replica.class.getName()).log(level, "replica " + name + ": " + message, cause));
     }
 
     boolean isApplier() {

@@ -5,6 +5,7 @@ import static org.gatun.replica.TransferSource.CHUNK_BYTES;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -149,6 +150,11 @@ final class TransferReceiver {
                 written += part.length;
                 if (isLast && !isOver) {
                     end();
+                    context.host.log(
+                            Level.INFO,
+                            "received " + (tail.hasState() ? "a snapshot" : "log entries") + " from " + source
+                                    + ": epoch=" + epoch.number() + " bytes=" + length,
+                            null);
                     onComplete.accept(target, tail);
                 }
                 fetch();
@@ -203,8 +209,11 @@ final class TransferReceiver {
     }
 
     private void fail(final String reason) {
-        end();
         failure = reason;
+        if (!isOver) {
+            context.host.log(Level.WARNING, describe(), null);
+        }
+        end();
     }
 
     /** Describes the progress of the transfer, or why it has failed. */

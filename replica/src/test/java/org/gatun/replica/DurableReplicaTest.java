@@ -1,6 +1,7 @@
 package org.gatun.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,7 +17,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -226,6 +232,38 @@ class DurableReplicaTest {
         restored.forEach(Replica::close);
         replicate(1);
         assertLog(3, 6);
+    }
+
+    @Test
+    void shouldLogAFailureOnceWithoutWaitingForTheAppender() throws InterruptedException {
+        final BlockingQueue<String> errors = new LinkedBlockingQueue<>();
+        final CompletableFuture<Void> resumed = new CompletableFuture<>();
+        final Logger logger = Logger.getLogger(Replica.class.getName());
+        logger.setFilter(line -> {
+            resumed.join();
+            return line.getLevel().equals(Level.SEVERE)
+                    && line.getMessage().startsWith("replica logged:")
+                    && errors.add(line.getMessage());
+        });
+        try {
+            final RecordingStateMachine failing = new RecordingStateMachine();
+            failing.fatal = 1;
+            final List<Replica> replicas = IntStream.rangeClosed(1, 3)
+                    .mapToObj(node -> replicate(
+                            node, "logged", directory(node), node == 3 ? failing : new RecordingStateMachine()))
+                    .toList();
+            replicas.forEach(Replica::initialize);
+            replicas.getFirst().submit(RecordingStateMachine.bytes(1));
+            assertThrows(GatunException.class, replicas.getLast()::awaitClosed);
+            replicas.forEach(Replica::close);
+            resumed.complete(null);
+            final String error = errors.take();
+            assertTrue(error.matches(".* stopped at log index .*StackOverflowError.*"), error);
+            assertNull(errors.poll(50, TimeUnit.MILLISECONDS));
+        } finally {
+            resumed.complete(null);
+            logger.setFilter(null);
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -291,6 +292,6 @@ final class FrozenMessagesTest {
         }
 
         @Override
-        public void warn(final String message, final Throwable cause) {}
+        public void log(final Level level, final String message, final Throwable cause) {}
     }
 }

@@ -213,13 +213,13 @@ class OperatorMistakeTest extends ScriptedGroupTest {
         start(3, true);
         group.process(1).submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
         tick(3);
-        group.running().forEach(process -> assertEquals(List.of(), process.warnings));
+        group.running().forEach(process -> assertEquals(List.of(), process.linesWith("WARNING")));
         group.process(3).machine.throwing = lastCommand + 1;
         ticksToCommit(1);
         tick(3);
         assertEquals(Set.of(3), group.process(1).status().divergedNodes());
         assertEquals(Set.of(1, 2), group.process(3).status().divergedNodes());
-        assertEquals(1, group.process(1).warnings.size());
+        assertEquals(1, group.process(1).linesWith("WARNING").size());
         restart(3);
         ticksToCommit(3);
         tick(3);

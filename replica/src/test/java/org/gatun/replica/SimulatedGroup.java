@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -49,7 +50,7 @@ final class SimulatedGroup {
         /** The threads that do not run. */
         final Set<Worker> hungWorkers = EnumSet.noneOf(Worker.class);
 
-        final List<String> warnings = new ArrayList<>();
+        final List<String> lines = new ArrayList<>();
         /** What has stopped the process: a failed write, or a reason that an operator must act on. */
         RuntimeException failure;
         /** The numbers of datagrams and of their bytes that this process has received. */
@@ -110,8 +111,12 @@ final class SimulatedGroup {
         }
 
         @Override
-        public void warn(final String message, final Throwable cause) {
-            warnings.add(message);
+        public void log(final Level level, final String message, final Throwable cause) {
+            lines.add(level + " " + message);
+        }
+
+        List<String> linesWith(final String text) {
+            return lines.stream().filter(line -> line.contains(text)).toList();
         }
 
         void setHung(final Worker worker, final boolean isHung) {

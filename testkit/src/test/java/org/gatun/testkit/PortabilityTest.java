@@ -26,6 +26,8 @@ class PortabilityTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--illegal-native-access=deny",
                         "-Dos.name=Windows 11",
+                        // This discards the log of the replicas.
+                        "-Djava.util.logging.config.class=java.lang.Object",
                         "-Xlog:class+load:file=classes:none",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
