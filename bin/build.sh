@@ -51,7 +51,7 @@ build_if_stale() {
 }
 build_image() {
   build_if_stale "$root/target/image/.built" tools '-Dmaven.test.skip=true package' \
-    "$root"/{native-bindings,ipc-shm,engine,client,replica,tools}/{pom.xml,src/main} "$root/tools/src/build"
+    "$root"/{native-bindings,ipc-shm,engine,client,replica,embedded,coordination,tools}/{pom.xml,src/main} "$root/tools/src/build"
 }
 build_sim() {
   build_if_stale "$root/sim/target/.built" sim '-Dmaven.test.skip=true compile' \

@@ -9,8 +9,11 @@
   <dependencies>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-client</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-engine</artifactId><version>${project.version}</version></dependency>
-    <!-- For applications that use the jars of the image. -->
-    <dependency><groupId>org.gatun</groupId><artifactId>gatun-replica</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <!-- For "gatun store" and "gatun dev". -->
+    <dependency><groupId>org.gatun</groupId><artifactId>gatun-coordination</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.gatun</groupId><artifactId>gatun-embedded</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>org.gatun</groupId><artifactId>gatun-replica</artifactId><version>${project.version}</version></dependency>
     <!-- For the daemon, which is in the image. -->
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><scope>runtime</scope></dependency>
@@ -31,6 +34,12 @@
           <execution><id>man-page-generator</id><phase>package</phase><goals><goal>copy</goal></goals>
             <configuration><artifactItems><artifactItem>
               <groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><version>${picocli.version}</version>
+            </artifactItem></artifactItems></configuration></execution>
+          <!-- The image gets one of these, and cross-image.sh the other. -->
+          <execution><id>rocksdb-libraries</id><phase>package</phase><goals><goal>unpack</goal></goals>
+            <configuration><artifactItems><artifactItem>
+              <groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version>
+              <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes><overWrite>true</overWrite>
             </artifactItem></artifactItems></configuration></execution></executions>
       </plugin>
       <plugin>
@@ -46,6 +55,7 @@
               <argument>${project.basedir}/src/main/image</argument>
               <argument>${project.build.directory}/${project.build.finalName}.jar:${image.classpath}</argument>
               <argument>${project.build.directory}/dependency/picocli-codegen-${picocli.version}.jar</argument>
+              <argument>${project.build.directory}/dependency</argument>
             </arguments>
           </configuration></execution></executions>
       </plugin>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Usage: cross-image.sh JDK IMAGE ARCHITECTURE TARGET-JDK OUTPUT
-# Copies IMAGE (image.sh) to OUTPUT, with a Java runtime for another architecture. Executes nothing of TARGET-JDK.
+# Copies IMAGE (image.sh) to OUTPUT, with a Java runtime and RocksDB for another architecture. Executes nothing of TARGET-JDK.
 # OUTPUT has no AOT caches, because only a JVM that runs on that architecture can create them.
 set -euo pipefail
 jdk=$1 image=$2 architecture=$3 target=$4 output=$5
@@ -15,4 +15,5 @@ rm -rf "$output"
 mkdir -p "$output"
 tar -C "$image" -c --exclude=./lib/runtime --exclude='*.aot' --exclude=./.key --exclude=./.built . | tar -C "$output" -x
 "$(dirname "$0")/runtime.sh" "$jdk" "$target" "$output/lib/runtime"
+"$(dirname "$0")/rocksdb.sh" "$(dirname "$0")/../../target/dependency" "$output"
 chmod -R u+rwX,go+rX,go-w "$output"

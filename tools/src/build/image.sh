@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Called by the build: image.sh JDK IMAGE TEMPLATE CLASSPATH BUILD-CLASSPATH
+# Called by the build: image.sh JDK IMAGE TEMPLATE CLASSPATH BUILD-CLASSPATH ROCKSDB-LIBRARIES
 # Builds IMAGE, a self-contained directory tree: the files of TEMPLATE, the jars of CLASSPATH in lib/, a minimal Java
 # runtime in lib/runtime/, and the AOT caches, which halve the startup time. The new image is built next to the old one
 # and replaces it when complete. An up-to-date image is left alone. BUILD-CLASSPATH has the additional
-# libraries of the programs in java/, which are not shipped.
+# libraries of the programs in java/, which are not shipped. For ROCKSDB-LIBRARIES, see rocksdb.sh.
 set -euo pipefail
 jdk=$1 image=$2 template=$3 build_classpath=$4:$5
 here=$(dirname "$0")
@@ -20,13 +20,20 @@ mkdir -p "$new"
 cp -R "$template"/. "$new"
 chmod 755 "$new"/bin/* "$new"/sbin/*
 cp "${jars[@]}" "$new/lib"
-printf '%s\n' "${jars[@]##*/}" >"$new/lib/classpath"
+for jar in "${jars[@]##*/}"; do
+  # A store never runs inside the engine.
+  case $jar in
+    gatun-coordination-* | gatun-embedded-* | rocksdbjni-*) echo "$jar" >>"$new/lib/classpath-tools" ;;
+    *) echo "$jar" >>"$new/lib/classpath" ;;
+  esac
+done
 if [ -e "$image/lib/runtime/.key" ] && [ "$(cat "$image/lib/runtime/.key")" = "$runtime_key" ]; then
   cp -al "$image/lib/runtime" "$new/lib/runtime"
 else
   "$here/runtime.sh" "$jdk" "$jdk" "$new/lib/runtime"
   echo "$runtime_key" >"$new/lib/runtime/.key"
 fi
+"$here/rocksdb.sh" "$6" "$new"
 
 # Each cache comes from a training run, and saves its class loading, linking and profiling work at later starts.
 work=$(mktemp -d)
@@ -94,7 +101,8 @@ run_training() {
   start_node 2 "$make_cache$work/gatund.aot $compile_hot" training && start_node 3 '' || return
   tools "$work/gatun.aot" version , cfgtool -s , corosync-cfgtool -n , cfgtool -a 1 , cmapctl , corosync-cmapctl -g totem.token , \
     cmapctl -s training.key u32 1 , cmapctl -m stats , cpgtool , cpgtool -n , quorumtool -s , corosync-quorumtool -l , quorumtool -e 3 , \
-    quorumtool --json , status , status --json , corosync-blackbox , keygen -k "$work/key" , sam true , talk "-training-$port-3" , load || return
+    quorumtool --json , status , status --json , store get training key --timeout 50ms , \
+    corosync-blackbox , keygen -k "$work/key" , sam true , talk "-training-$port-3" , load || return
   start_node 1 '' || return
   tools '' talk "-training-$port-3" , load || return
   kill "${nodes[1]}" && wait "${nodes[1]}"

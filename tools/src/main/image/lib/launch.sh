@@ -28,13 +28,17 @@ fi
 run_java() {
   cache=$home/lib/$1
   options=$2
+  lists=classpath
+  [ "$1" != gatun.aot ] || lists='classpath classpath-tools'
   shift 2
   [ -e "$cache" ] || cache=
   # Keep the class path order used to create the AOT cache. Otherwise the JVM ignores the cache.
   classpath=
-  while read -r jar; do
-    classpath=$classpath${classpath:+:}$home/lib/$jar
-  done <"$home/lib/classpath"
+  for list in $lists; do
+    while read -r jar; do
+      classpath=$classpath${classpath:+:}$home/lib/$jar
+    done <"$home/lib/$list"
+  done
   # A stale cache (the jars' modification times changed) only slows startup and is not an error.
   # Cached adapters are machine code for the build host's CPU, and the JVM does not check that: an older CPU gets SIGILL.
   exec "$home/lib/runtime/bin/$program" ${cache:+"-XX:AOTCache=$cache"} -Xlog:disable '-Xlog:all=error,aot*=off:stderr' \

@@ -75,9 +75,11 @@ final class EngineAccess {
     /** Returns the exception for a failed operation, with a hint at the likely cause. */
     static GatunException failure(final String operation, final CsException cause) {
         final String hint = switch (cause.error()) {
-            case LIBRARY -> ": cannot connect to corosync or gatund on this host";
+            case LIBRARY ->
+                ": cannot connect to corosync or gatund on this host. Start corosync.service, or run \"gatun dev\" for development";
             case TRY_AGAIN -> ": the engine has no ring yet, or is too busy";
-            case ACCESS -> ": permission denied; only root and the users listed in corosync's uidgid.d may connect";
+            case ACCESS ->
+                ": permission denied; only root, the engine's own user and the users listed in corosync's uidgid.d may connect";
             case EXIST -> ": this process is already a member";
             case NOT_SUPPORTED ->
                 cause.getCause() == null ? "" : ": " + cause.getCause().getMessage();

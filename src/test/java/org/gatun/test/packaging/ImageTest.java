@@ -44,7 +44,8 @@ class ImageTest {
         cp -R "$0/tools/src/build" "$0/tools/src/main/image" "$0/tools/target/dependency" "$copy"
         chown -R nobody "$copy" && cd "$copy"
         setpriv --reuid nobody --regid nogroup --clear-groups bash build/image.sh "$1" "$copy/built" "$copy/image" \\
-          "$(sed "s|^|$copy/lib/|" "$0/target/image/lib/classpath" | paste -sd:)" "$(echo "$copy"/dependency/picocli-*.jar)"
+          "$(sed "s|^|$copy/lib/|" "$0/target/image/lib/classpath"* | paste -sd:)" "$(echo "$copy"/dependency/picocli-*.jar)" \\
+          "$copy/dependency"
         test -s built/lib/gatund.aot
         """;
 

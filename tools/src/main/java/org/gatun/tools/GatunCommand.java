@@ -25,6 +25,8 @@ import org.gatun.tools.corosync.QuorumTool;
 import org.gatun.tools.corosync.XmlTool;
 import org.gatun.tools.demo.Demo;
 import org.gatun.tools.sam.SamCommand;
+import org.gatun.tools.store.DevTool;
+import org.gatun.tools.store.StoreCommand;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -63,6 +65,7 @@ public final class GatunCommand implements Runnable {
             Map.entry("adopt", AdoptTool::new),
             Map.entry("advise", AdviseTool::new),
             Map.entry("check", CheckTool::new),
+            Map.entry("dev", DevTool::new),
             Map.entry("explain", ExplainTool::new),
             Map.entry("metrics", MetricsTool::new),
             Map.entry("status", StatusTool::new),
@@ -78,6 +81,9 @@ public final class GatunCommand implements Runnable {
      */
     public static int execute(final String... args) {
         final String first = args.length == 0 ? "" : args[0];
+        if (first.equals("store")) {
+            return StoreCommand.execute(Arrays.copyOfRange(args, 1, args.length));
+        }
         final boolean isCorosyncName = first.startsWith(C_PREFIX);
         final Supplier<Tool> tool = isCorosyncName
                 ? COROSYNC_TOOLS.get(first.substring(C_PREFIX.length()))
@@ -104,7 +110,7 @@ public final class GatunCommand implements Runnable {
         COROSYNC_TOOLS.forEach(
                 (name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
         GATUN_TOOLS.forEach((name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
-        return line;
+        return line.addSubcommand(StoreCommand.commandLine());
     }
 
     @Override

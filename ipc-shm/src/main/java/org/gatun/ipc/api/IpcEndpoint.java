@@ -22,6 +22,8 @@ public final class IpcEndpoint implements ClientEndpoint {
     public static final Path DEFAULT_SOCKET_DIRECTORY = Path.of("/tmp");
     /** The directory in which queues and control files are created. */
     public static final String SHARED_MEMORY = "/dev/shm";
+    /** The environment variable that selects the engine with the same {@code gatun.ipc_name_suffix}. */
+    public static final String NAME_SUFFIX_VARIABLE = "GATUN_IPC_NAME_SUFFIX";
 
     private static final int ABSTRACT_NAME_MAX = LinuxAbi.SIZEOF_SUN_PATH - 2;
     private static final int PATH_MAX = LinuxAbi.SIZEOF_SUN_PATH - 1;
@@ -40,9 +42,14 @@ public final class IpcEndpoint implements ClientEndpoint {
         this.connectTimeoutMs = connectTimeoutMs;
     }
 
-    /** Returns the endpoint that this host's C libraries use, honoring {@link #FORCE_FILESYSTEM_SOCKETS}. */
+    /**
+     * Returns the endpoint that this host's C libraries use, honoring {@link #FORCE_FILESYSTEM_SOCKETS}, with the suffix in
+     * {@link #NAME_SUFFIX_VARIABLE} if that is set.
+     */
     public static IpcEndpoint standard() {
-        return Files.exists(FORCE_FILESYSTEM_SOCKETS) ? filesystem(DEFAULT_SOCKET_DIRECTORY) : abstractNames();
+        final IpcEndpoint plain =
+                Files.exists(FORCE_FILESYSTEM_SOCKETS) ? filesystem(DEFAULT_SOCKET_DIRECTORY) : abstractNames();
+        return plain.withNames("", Objects.requireNonNullElse(System.getenv(NAME_SUFFIX_VARIABLE), ""));
     }
 
     /** Returns an endpoint that uses abstract socket names. */
@@ -63,6 +70,11 @@ public final class IpcEndpoint implements ClientEndpoint {
     @Override
     public IpcEndpoint withConnectTimeout(final int timeoutMs) {
         return new IpcEndpoint(socketDirectory, prefix, suffix, timeoutMs);
+    }
+
+    /** Returns what follows the service names. */
+    public String suffix() {
+        return suffix;
     }
 
     /** Returns the connect timeout in milliseconds, or -1 to wait indefinitely, as the C libraries do. */

@@ -56,8 +56,11 @@ public final class ManPages {
             if (GatunCommand.isInCorosync(spec.name())) {
                 final String name = "corosync-" + spec.name();
                 writeCommand(command.<Tool>getCommand().commandLine(name).getCommandSpec(), 8);
-            } else if (!spec.args().isEmpty()) {
+            } else if (!spec.args().isEmpty() || !spec.subcommands().isEmpty()) {
                 writeCommand(spec, 1);
+                for (final CommandLine nested : spec.subcommands().values()) {
+                    writeCommand(nested.getCommandSpec(), 1);
+                }
             }
         }
     }

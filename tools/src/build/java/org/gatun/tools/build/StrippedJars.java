@@ -15,11 +15,12 @@ import java.util.zip.ZipOutputStream;
 /**
  * Removes the signatures, per-entry digests and native libraries from the jars given as arguments. The JVM excludes the
  * classes of a signed jar from the AOT cache, and verifies the signature at each start. Gatun never loads aircompressor's
- * native libraries, which come without their licences. The other entries keep their contents, order and times, so the
+ * native libraries, which come without their licences, and RocksDB's is a file of the image. The other entries keep their contents, order and times, so the
  * result is reproducible. A jar with nothing to remove is not modified.
  */
 public final class StrippedJars {
-    private static final Pattern REMOVED = Pattern.compile("META-INF/[^/]+\\.(SF|RSA|DSA|EC)|aircompressor/.*");
+    private static final Pattern REMOVED =
+            Pattern.compile("META-INF/[^/]+\\.(SF|RSA|DSA|EC)|aircompressor/.*|librocksdbjni-.*");
 
     private StrippedJars() {}
 

@@ -17,10 +17,13 @@ public final class OptionTable {
     public static final int UNLIMITED = Integer.MAX_VALUE;
 
     private final List<Getopt.Option> options = new ArrayList<>();
+    private final List<Operand> required = new ArrayList<>();
     private String operandLabel = "";
     private String operandDescription;
     private int maxOperands = UNLIMITED;
     private Consumer<String> operandHandler = ignored -> {};
+
+    private record Operand(String label, String description, Consumer<String> handler) {}
 
     OptionTable() {}
 
@@ -35,8 +38,13 @@ public final class OptionTable {
         options.add(new Getopt.Option(List.of(names.split(" ")), label, description, handler));
     }
 
+    /** Adds a required operand. These precede the optional {@link #operands}. */
+    public void operand(final String label, final String description, final Consumer<String> handler) {
+        required.add(new Operand(label, description, handler));
+    }
+
     /**
-     * Declares the operands. By default they are ignored, as in the C tools.
+     * Declares the optional operands. By default they are ignored, as in the C tools.
      *
      * @param max the number above which they are a usage error
      * @param handler receives each operand
@@ -48,7 +56,7 @@ public final class OptionTable {
         operandHandler = handler;
     }
 
-    /** Makes any operand a usage error. */
+    /** Makes any operand after the required ones a usage error. */
     public void noOperands() {
         maxOperands = 0;
     }
@@ -56,6 +64,12 @@ public final class OptionTable {
     /** Parses a command line, and calls the handlers of its options in order, and then that of its operands. */
     void parse(final String... args) throws Getopt.UsageException {
         final List<String> operands = new Getopt(options, args).parse();
+        for (final Operand operand : required) {
+            if (operands.isEmpty()) {
+                throw new Getopt.UsageException("missing argument: " + operand.label());
+            }
+            operand.handler().accept(operands.removeFirst());
+        }
         if (operands.size() > maxOperands) {
             throw new Getopt.UsageException("unexpected argument: " + operands.get(maxOperands));
         }
@@ -73,8 +87,19 @@ public final class OptionTable {
             }
             spec.addOption(builder.build());
         }
+        for (final Operand operand : required) {
+            spec.addPositional(PositionalParamSpec.builder()
+                    .index(Integer.toString(spec.positionalParameters().size()))
+                    .type(type(operand.label()))
+                    .arity("1")
+                    .required(true)
+                    .paramLabel(operand.label())
+                    .description(operand.description())
+                    .build());
+        }
         if (!operandLabel.isEmpty()) {
             spec.addPositional(PositionalParamSpec.builder()
+                    .index(required.size() + (maxOperands == 1 ? "" : "..*"))
                     .type(
                             maxOperands == 1
                                     ? type(operandLabel)

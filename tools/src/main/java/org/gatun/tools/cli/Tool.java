@@ -15,12 +15,6 @@ import picocli.CommandLine;
  * the proxy classes of annotations.
  */
 public abstract class Tool {
-    /**
-     * The environment variable that holds the suffix of the engine's socket names, matching
-     * {@code gatun.ipc_name_suffix} in its configuration.
-     */
-    public static final String NAME_SUFFIX_VARIABLE = "GATUN_IPC_NAME_SUFFIX";
-
     private static final int RETRIES = 10;
     private static final int RETRY_MS = 1000;
 
@@ -38,8 +32,7 @@ public abstract class Tool {
 
     /** Returns the IPC endpoint of the local engine. */
     public static IpcEndpoint endpoint() {
-        final String suffix = System.getenv(NAME_SUFFIX_VARIABLE);
-        return suffix == null ? IpcEndpoint.standard() : IpcEndpoint.standard().withNames("", suffix);
+        return IpcEndpoint.standard();
     }
 
     /** Adds this tool's options and operands to the table. */

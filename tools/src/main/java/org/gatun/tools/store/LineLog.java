@@ -1,0 +1,57 @@
+package org.gatun.tools.store;
+
+import java.time.temporal.ChronoUnit;
+import java.util.logging.ConsoleHandler;
+import java.util.logging.Formatter;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogManager;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import org.gatun.GatunException;
+import org.gatun.client.CsException;
+import org.gatun.tools.text.TerminalText;
+
+/** Writes the log of the library to standard error, with one line for each record. Thread-safe. */
+final class LineLog extends Formatter {
+    private LineLog() {}
+
+    static void install() {
+        disable();
+        final Handler handler = new ConsoleHandler();
+        handler.setFormatter(new LineLog());
+        Logger.getLogger("").addHandler(handler);
+    }
+
+    static void disable() {
+        LogManager.getLogManager().reset();
+    }
+
+    static void info(final String message) {
+        Logger.getLogger("").info(message);
+    }
+
+    /** Returns the message of an exception, and what its causes add to it. */
+    static String describe(final Throwable failure) {
+        String text = failure instanceof GatunException ? failure.getMessage() : failure.toString();
+        for (Throwable cause = failure.getCause();
+                cause != null && !(cause instanceof CsException);
+                cause = cause.getCause()) {
+            if (cause.getMessage() == null || !text.contains(cause.getMessage())) {
+                text += ": " + cause;
+            }
+        }
+        return text;
+    }
+
+    @Override
+    public String format(final LogRecord entry) {
+        final String text =
+                formatMessage(entry) + (entry.getThrown() == null ? "" : ": " + describe(entry.getThrown()));
+        final String level = entry.getLevel().equals(Level.SEVERE)
+                ? "ERROR"
+                : entry.getLevel().getName();
+        return entry.getInstant().truncatedTo(ChronoUnit.MILLIS) + " " + level + " " + TerminalText.printable(text)
+                + "\n";
+    }
+}

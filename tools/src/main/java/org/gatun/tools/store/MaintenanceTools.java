@@ -1,0 +1,153 @@
+package org.gatun.tools.store;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.gatun.coordination.Store;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.cli.ToolOutput;
+import org.gatun.tools.text.Json;
+import picocli.CommandLine.Command;
+
+/** The tools that act on a store as a whole. */
+final class MaintenanceTools {
+    /** For an operation that may copy the store to other servers. */
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofMinutes(2);
+
+    private MaintenanceTools() {}
+
+    private static void printAvailable(final ClientTool tool, final Store store) {
+        final long revision = store.admin().usage().revision();
+        tool.print(
+                new Json().put("revision", revision),
+                "store " + tool.storeName + " is available at revision " + revision);
+    }
+
+    @Command(
+            description = {
+                "Creates an empty store, unless it exists.",
+                "All its servers must be running. They never create it by themselves, because a first start looks like the loss of all their directories."
+            })
+    static final class Create extends ClientTool {
+        @Override
+        void call(final Store store) {
+            store.admin().create();
+            printAvailable(this, store);
+        }
+    }
+
+    @Command(
+            description = {
+                "Continues a lost store from the most recent copy that a server has.",
+                "The last writes may be missing, so its clients fail and must be restarted. Does nothing if the store is intact."
+            })
+    static final class Recover extends ClientTool {
+        Recover() {
+            super(TRANSFER_TIMEOUT);
+        }
+
+        @Override
+        void call(final Store store) {
+            store.admin().recover();
+            printAvailable(this, store);
+        }
+    }
+
+    @Command(
+            description = {
+                "Writes the keys of one revision to a file.",
+                "Writes continue meanwhile. Sessions and locks are left out."
+            })
+    static final class Backup extends ClientTool {
+        private Path file;
+
+        @Override
+        protected void declare(final OptionTable options) {
+            super.declare(options);
+            options.operand("<file>", "The file, which is replaced atomically.", text -> file = Path.of(text));
+        }
+
+        @Override
+        void call(final Store store) {
+            // The backup is renamed to the file, which would replace /dev/null or the link /dev/stdout.
+            if (Files.isSymbolicLink(file) || (Files.exists(file) && !Files.isRegularFile(file))) {
+                throw failure(1, "cannot replace " + file + ": not a regular file");
+            }
+            try {
+                final long revision = store.admin().backup(file);
+                print(new Json().put("revision", revision), "wrote revision " + revision + " to " + file);
+            } catch (final IOException e) {
+                throw failure(1, "cannot write " + file + ": " + ToolFailure.reason(e));
+            }
+        }
+    }
+
+    @Command(
+            description = {
+                "Replaces a store that is lost or not created with a backup.",
+                "All its servers must be running. Its clients fail and must be restarted. An intact store is never replaced."
+            })
+    static final class Restore extends ClientTool {
+        private Path file;
+
+        Restore() {
+            super(TRANSFER_TIMEOUT);
+        }
+
+        @Override
+        protected void declare(final OptionTable options) {
+            super.declare(options);
+            options.operand("<file>", "The backup.", text -> file = Path.of(text));
+        }
+
+        @Override
+        void call(final Store store) {
+            try {
+                store.admin().restore(file);
+            } catch (final IOException e) {
+                throw failure(1, "cannot read the backup " + file + ": " + ToolFailure.reason(e));
+            }
+            printAvailable(this, store);
+        }
+    }
+
+    @Command(
+            description = {
+                "Shows or replaces the nodes of whose servers a majority is needed.",
+                "Start the server of a new voter before, and stop that of a former one afterwards."
+            })
+    static final class Voters extends ClientTool {
+        private static final long MAX_NODE_ID = 0xffff_ffffL;
+
+        private final Set<Integer> voters = new TreeSet<>(Integer::compareUnsigned);
+
+        @Override
+        protected void declare(final OptionTable options) {
+            super.declare(options);
+            options.operands(
+                    "<node>",
+                    OptionTable.UNLIMITED,
+                    "The node ids of all voters after the change.",
+                    text -> voters.add((int) number(text, 1, MAX_NODE_ID, name() + ": not a node id: " + text)));
+        }
+
+        @Override
+        void call(final Store store) throws InterruptedException {
+            if (voters.isEmpty()) {
+                // Fails with the cause if the store is unavailable, in which case the reports may be outdated.
+                store.admin().usage();
+                voters.addAll(StoreStatusTool.voters(store.admin().servers()));
+            } else {
+                store.admin().changeVoters(voters);
+            }
+            print(
+                    new Json().put("voters", voters),
+                    voters.stream().map(ToolOutput::unsigned).collect(Collectors.joining(" ")));
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package org.gatun.tools.store;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.gatun.GatunException;
+import org.gatun.ReplicaStatus.Phase;
+import org.gatun.coordination.Store;
+import org.gatun.coordination.StoreAdmin;
+import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.cli.ToolOutput;
+import org.gatun.tools.text.Json;
+import picocli.CommandLine.Command;
+
+/** The {@code gatun store status} command. */
+@Command(
+        description = {
+            "Shows the health, the size and the servers of a store.",
+            "The exit status is 0 if all voters are ready, 3 if the store works without some, and 1 if it is unavailable."
+        })
+final class StoreStatusTool extends ClientTool {
+    private static final double MIB = 1024 * 1024;
+
+    /** A node that votes or has a server; the report is empty if none has responded. */
+    private record Node(int id, boolean isVoter, Optional<StoreAdmin.Server> report) {
+        boolean isMissed() {
+            return isVoter && report.filter(StoreStatusTool::isReady).isEmpty();
+        }
+
+        String phase() {
+            return report.map(server -> server.phase().name().toLowerCase(Locale.ROOT))
+                    .orElse("unreachable");
+        }
+
+        String description() {
+            return report.map(StoreAdmin.Server::description).orElse("its server does not respond");
+        }
+
+        Optional<Long> leaseMs() {
+            return report.map(server -> server.lease().toMillis());
+        }
+
+        Json json() {
+            return new Json()
+                    .put("node", id)
+                    .put("voter", isVoter)
+                    .put("phase", phase())
+                    .put("lease_ms", leaseMs())
+                    .put("description", description());
+        }
+
+        List<String> row() {
+            return List.of(
+                    ToolOutput.unsigned(id),
+                    isVoter ? "yes" : "no",
+                    phase(),
+                    leaseMs().map(ms -> ms + " ms").orElse("-"),
+                    description());
+        }
+    }
+
+    StoreStatusTool() {
+        super(Duration.ofSeconds(5));
+    }
+
+    private static boolean isReady(final StoreAdmin.Server server) {
+        return server.phase() == Phase.READY;
+    }
+
+    /** Returns the voters that the ready servers report, or that any reports if none is ready. */
+    static Set<Integer> voters(final List<StoreAdmin.Server> servers) {
+        final boolean isAnyReady = servers.stream().anyMatch(StoreStatusTool::isReady);
+        return servers.stream()
+                .filter(server -> !isAnyReady || isReady(server))
+                .flatMap(server -> server.voters().stream())
+                .collect(Collectors.toSet());
+    }
+
+    private static Collection<Node> nodes(final List<StoreAdmin.Server> servers) {
+        final Set<Integer> voters = voters(servers);
+        final Map<Integer, Node> nodes = new TreeMap<>(Integer::compareUnsigned);
+        voters.forEach(id -> nodes.put(id, new Node(id, true, Optional.empty())));
+        for (final StoreAdmin.Server server : servers) {
+            nodes.put(
+                    server.nodeId(), new Node(server.nodeId(), voters.contains(server.nodeId()), Optional.of(server)));
+        }
+        return nodes.values();
+    }
+
+    @Override
+    void call(final Store store) throws InterruptedException {
+        final StoreAdmin.Usage usage;
+        try {
+            usage = store.admin().usage();
+        } catch (final GatunException e) {
+            report(
+                    "unavailable",
+                    new Json().put("cause", e.getMessage()),
+                    e.getMessage(),
+                    nodes(store.admin().servers()));
+            throw ToolFailure.silent(1);
+        }
+        final Collection<Node> nodes = nodes(store.admin().servers());
+        final boolean isHealthy =
+                nodes.stream().anyMatch(Node::isVoter) && nodes.stream().noneMatch(Node::isMissed);
+        report(
+                isHealthy ? "healthy" : "degraded",
+                new Json()
+                        .put("revision", usage.revision())
+                        .put("bytes", usage.bytes())
+                        .put("quota_bytes", usage.quotaBytes()),
+                String.format(
+                        Locale.ROOT,
+                        "%.2f of %.2f MiB used, revision %d",
+                        usage.bytes() / MIB,
+                        usage.quotaBytes() / MIB,
+                        usage.revision()),
+                nodes);
+        if (!isHealthy) {
+            throw ToolFailure.silent(EXIT_NEGATIVE);
+        }
+    }
+
+    private void report(final String health, final Json json, final String detail, final Collection<Node> nodes) {
+        final String servers = table(
+                List.of("NODE", "VOTER", "PHASE", "LEASE", "DESCRIPTION"),
+                nodes.stream().map(Node::row));
+        print(
+                json.put("health", health).put("servers", nodes.stream().map(Node::json)),
+                health + ": " + detail + (nodes.isEmpty() ? "" : "\n" + servers));
+    }
+}
