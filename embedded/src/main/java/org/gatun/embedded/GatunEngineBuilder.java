@@ -22,7 +22,6 @@ import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.natives.abi.Platform;
 import org.gatun.natives.linux.LinuxException;
-import org.gatun.natives.linux.ProcessSyscalls;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -284,9 +283,6 @@ public final class GatunEngineBuilder {
                 text,
                 "system",
                 "state_dir: " + (stateDirectory == null ? System.getProperty("java.io.tmpdir") : stateDirectory));
-        if (servesLocalClients) {
-            section(text, "uidgid", "uid: " + ProcessSyscalls.geteuid());
-        }
         return text.toString();
     }
 

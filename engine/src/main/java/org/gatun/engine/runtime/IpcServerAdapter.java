@@ -27,7 +27,7 @@ final class IpcServerAdapter implements ClientServer, Poller.Clients {
     private static final Logger MAIN_LOG = Loggers.get("MAIN");
     private static final int SERVICES = 64;
     private static final int ROOT = 0;
-    private static final int PID = ProcessSyscalls.getpid();
+    private static final int OWN_UID = ProcessSyscalls.geteuid();
     private static final int LOG_LINES = 10;
     /** The maximum number of uids with their own log limit. One user may control thousands of uids. */
     private static final int LOG_USERS = 32;
@@ -157,8 +157,8 @@ final class IpcServerAdapter implements ClientServer, Poller.Clients {
 
         @Override
         public int accept(final int pid, final int uid, final int gid) {
-            // An in-process client already has all of the engine's privileges, so treat it as root.
-            final int accepted = dispatcher.accept(serviceId, pid == PID ? ROOT : uid, gid);
+            // The engine's own user already has all of the engine's privileges, so treat it as root.
+            final int accepted = dispatcher.accept(serviceId, uid == OWN_UID ? ROOT : uid, gid);
             if (accepted == ClientRequestDispatcher.DENIED) {
                 logPerUser(
                         denied,

@@ -12,7 +12,6 @@ import org.gatun.GatunBuilder;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.parser.TextFiles;
 import org.gatun.ipc.api.IpcEndpoint;
-import org.gatun.natives.linux.ProcessSyscalls;
 
 /**
  * One daemon of the demo cluster, with its own loopback address, directory and IPC names. It can be restarted after it
@@ -88,15 +87,11 @@ final class DemoNode {
                 state_dir: %s
                 sched_rr: no
             }
-            uidgid {
-                uid: %d
-            }
             gatun {
                 ipc_name_suffix: %s
                 pid_file: %s
             }
-            """.formatted(
-                port, nodes, directory.resolve("state"), ProcessSyscalls.getuid(), suffix, directory.resolve("pid"));
+            """.formatted(port, nodes, directory.resolve("state"), suffix, directory.resolve("pid"));
     }
 
     int id() {

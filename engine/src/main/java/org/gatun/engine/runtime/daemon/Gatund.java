@@ -6,6 +6,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.Loggers;
 import org.gatun.engine.runtime.Closer;
@@ -106,7 +107,10 @@ public final class Gatund {
             }
             return runEngine(configuration);
         } catch (final IOException e) {
-            LOG.error("Cannot acquire the lock file {}: {}", lockFile, e.getMessage());
+            LOG.error(
+                    "Cannot acquire the lock file {}: {}. Choose another with gatun.pid_file",
+                    lockFile,
+                    FileErrorFormatter.reason(e));
             return EXIT_LOCK_FILE;
         }
     }
