@@ -158,7 +158,7 @@ public final class StoreAdmin {
      * @throws StateLostException if the store is lost but a copy is left, which this method never discards
      */
     public void create() {
-        call(new Request(Op.CREATE, "", 0));
+        store.call(new Request(Op.CREATE, "", 0));
     }
 
     /**
@@ -168,7 +168,7 @@ public final class StoreAdmin {
      * @throws StateLostException if there is no copy
      */
     public void recover() {
-        call(new Request(Op.RECOVER, "", 0));
+        store.call(new Request(Op.RECOVER, "", 0));
     }
 
     /**
@@ -180,16 +180,7 @@ public final class StoreAdmin {
         if (nodeIds.isEmpty()) {
             throw new IllegalArgumentException("there must be at least one voter");
         }
-        call(Request.ofNodes(Op.CHANGE_VOTERS, "", 0, nodeIds));
-    }
-
-    private void call(final Request request) {
-        store.client.pins.incrementAndGet();
-        try {
-            store.call(request);
-        } finally {
-            store.client.pins.decrementAndGet();
-        }
+        store.call(Request.ofNodes(Op.CHANGE_VOTERS, "", 0, nodeIds));
     }
 
     /**

@@ -45,7 +45,7 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
     final Set<StoreSession> sessions = ConcurrentHashMap.newKeySet();
     /** Makes the keys of sessions and locks unique. */
     final AtomicLong sequence = new AtomicLong();
-    /** The number of operations that need the client to keep its server. */
+    /** The number of restores in progress. Their uploads need the client to keep its server. */
     final AtomicInteger pins = new AtomicInteger();
 
     private final PendingCalls calls = new PendingCalls();
