@@ -17,10 +17,12 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Checks the start and the end of a test, by running the nested classes as a user's build would. */
+@Isolated("it waits for all threads of the library")
 class LifecycleTest {
     @Test
     void shouldFailTestWhoseProgramHasFailed() {

@@ -1,0 +1,264 @@
+package org.gatun.coordination;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.gatun.Gatun;
+import org.gatun.GatunException;
+import org.gatun.Group;
+import org.gatun.ipc.api.CsError;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** Deployments, and servers that are absent, silent or hard to reach. */
+class StoreFaultTest extends StoreFixture {
+    private long nextOrder(final int node) {
+        try (Gatun gatun = cluster.connect(node)) {
+            return open(gatun).counter("orders").incrementAndGet();
+        }
+    }
+
+    @Test
+    void shouldKeepTheStateWhileClientsAndServersAreDeployed() {
+        create();
+        ALL.forEach(node -> assertEquals((long) node, nextOrder(node)));
+        ALL.forEach(this::stop);
+        ALL.forEach(this::start);
+        assertEquals(4, nextOrder(1));
+        cluster.crash(3);
+        stop(2);
+        start(2);
+        assertEquals(5, nextOrder(2));
+    }
+
+    private static void addWrites(final Store store, final List<CompletableFuture<Long>> writes) {
+        for (int i = 0; i < 100; i++) {
+            writes.add(store.writeAsync(Write.put("k", bytes("" + writes.size()))));
+        }
+    }
+
+    private static void assertAppliedOnceAndInOrder(final Store store, final List<CompletableFuture<Long>> writes)
+            throws Exception {
+        await(writes.getLast());
+        final List<Entry> changes = store.watch("k", 0).take();
+        assertEquals(
+                IntStream.range(0, writes.size()).mapToObj(String::valueOf).toList(),
+                changes.stream().map(StoreFixture::text).toList());
+        assertEquals(
+                writes.stream().map(CompletableFuture::join).toList(),
+                changes.stream().map(Entry::revision).toList());
+    }
+
+    @Test
+    void shouldApplyWritesOnceAndInOrderWhileServersAndEnginesRestart() throws Exception {
+        final Store store = openAll()[1];
+        final List<CompletableFuture<Long>> writes = new ArrayList<>();
+        for (final int node : ALL) {
+            addWrites(store, writes);
+            await(writes.get(writes.size() - 100));
+            stop(node);
+            addWrites(store, writes);
+            cluster.restartEngine(node);
+            addWrites(store, writes);
+            start(node);
+        }
+        assertAppliedOnceAndInOrder(store, writes);
+    }
+
+    @Test
+    void shouldApplyWritesOnceAndInOrderWhenFramesAreLost() throws Exception {
+        create();
+        final LossyClient client = new LossyClient(this, 1);
+        final AtomicInteger frames = new AtomicInteger();
+        client.isDropped = message ->
+                message instanceof Message.Frame && frames.incrementAndGet() % 131 == 0 && frames.get() < 1000;
+        final List<CompletableFuture<Long>> writes = new ArrayList<>();
+        while (frames.get() < 1000) {
+            addWrites(client.store, writes);
+            await(writes.getLast());
+        }
+        assertAppliedOnceAndInOrder(client.store, writes);
+    }
+
+    /** Blocks the state machine of a server while an action runs. */
+    private void whileSilent(final int node, final Executable action) throws Throwable {
+        final Semaphore resumed = new Semaphore(0);
+        inBackground(() -> servers.get(node).replica().read(() -> {
+            resumed.acquireUninterruptibly();
+            return true;
+        }));
+        try {
+            cluster.await(resumed::hasQueuedThreads);
+            action.execute();
+        } finally {
+            resumed.release();
+        }
+    }
+
+    @Test
+    void shouldUseAnotherServerOnlyWhileThatOfItsNodeIsSilentOrAbsent() throws Throwable {
+        create();
+        final LossyClient client = new LossyClient(this, 1);
+        cluster.await(() -> client.findServer() == 1);
+        whileSilent(1, () -> {
+            assertEquals(1, nextOrder(1));
+            assertEquals(2, client.store.counter("orders").incrementAndGet());
+        });
+        cluster.await(() -> client.findServer() == 1);
+        stop(1);
+        assertEquals(3, nextOrder(1));
+        assertEquals(4, client.store.counter("orders").incrementAndGet());
+        start(1);
+        cluster.await(() -> client.findServer() == 1);
+    }
+
+    @Test
+    void shouldLeaveASilentServerWhileOnlyWaiting() throws Throwable {
+        create();
+        final LossyClient client = new LossyClient(this, 1);
+        cluster.await(() -> client.findServer() == 1);
+        final StoreWatch watch = client.store.watch("", 0);
+        whileSilent(1, () -> {
+            nextOrder(2);
+            assertEquals(List.of("orders"), keys(watch.poll(TIMEOUT)));
+        });
+    }
+
+    @Test
+    void shouldLeaveASilentServerDuringAnOperatorsCall() throws Throwable {
+        create();
+        final LossyClient client = new LossyClient(this, 1);
+        cluster.await(() -> client.findServer() == 1);
+        whileSilent(1, () -> client.store.admin().changeVoters(Set.of(2, 3)));
+    }
+
+    @Test
+    void shouldContinueWhenTheDiskOfItsServerHangsOrFails() {
+        final Store store = openAll()[1];
+        cluster.hangDisk(1);
+        assertEquals(1, store.counter("n").incrementAndGet());
+        cluster.failDisk(1);
+        assertEquals(2, store.counter("n").incrementAndGet());
+        assertMessage("No space left", assertError(CsError.FAILED_OPERATION, servers.get(1)::awaitClosed));
+    }
+
+    @Test
+    void shouldOpenWhileTheEngineRestarts() throws Exception {
+        create();
+        final Gatun gatun = cluster.connect(1);
+        cluster.pause(1);
+        final CompletableFuture<Store> opening = inBackground(() -> open(gatun));
+        assertThrows(TimeoutException.class, () -> opening.get(100, TimeUnit.MILLISECONDS));
+        cluster.restartEngine(1);
+        assertEquals(1, await(opening).counter("n").incrementAndGet());
+    }
+
+    @Test
+    void shouldNameTheCauseOfATimeout() {
+        final Store store = open(3);
+        final Store impatient = store.withTimeout(Duration.ofMillis(50));
+        assertMessage("gatun store serve test", assertError(CsError.TIMEOUT, () -> impatient.get("a")));
+        create();
+        store.get("ready");
+        cluster.partition(3);
+        assertError(CsError.TIMEOUT, () -> store.lock("l").tryAcquire(Duration.ZERO));
+        cluster.await(() -> assertError(CsError.TIMEOUT, () -> await(impatient.getAsync("a")))
+                .getMessage()
+                .contains("no replica is reachable on nodes [1, 2]"));
+    }
+
+    @Test
+    void shouldIgnoreTheMessagesOfAnotherProgram() {
+        final Store store = openAll()[1];
+        final AtomicInteger delivered = new AtomicInteger();
+        final Group stranger = cluster.connect(1)
+                .join("store.test", (_, message) -> delivered.addAndGet(message.remaining() == 64 ? 1 : 0));
+        for (byte kind = 0; kind < 8; kind++) {
+            stranger.send(ByteBuffer.allocate(64).put(kind).array());
+            stranger.send(
+                    ByteBuffer.allocate(64).putInt(Message.MAGIC + 1).put(kind).array());
+        }
+        cluster.await(() -> delivered.get() >= 16);
+        assertEquals(1, store.counter("n").incrementAndGet());
+    }
+
+    @Test
+    void shouldFreeTheDirectoryWhenAnInterruptedThreadCloses() {
+        final Store[] stores = openAll();
+        cluster.hangDisk(1);
+        stores[2].put("a", bytes("x"));
+        CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS).execute(() -> cluster.repairDisk(1));
+        Thread.currentThread().interrupt();
+        stop(1);
+        assertTrue(Thread.interrupted());
+        start(1);
+        assertEquals("x", text(open(1).get("a").orElseThrow()));
+    }
+
+    @Tag("full")
+    @Test
+    void shouldSkipNoWriteOfAServerThatCatchesUpFromASnapshot() throws Exception {
+        final Store[] stores = openAll();
+        cluster.partition(1);
+        for (int i = 0; i < 18; i++) {
+            stores[2].put("filler", new byte[1024 * 1024]);
+        }
+        final Store patient = stores[1].withTimeout(Store.FOREVER);
+        final CompletableFuture<Optional<Entry>> read = patient.getAsync("filler");
+        final List<CompletableFuture<Long>> writes = IntStream.range(0, 3500)
+                .mapToObj(i -> patient.writeAsync(Write.put("k/" + i, new byte[8 * 1024])))
+                .toList();
+        cluster.heal();
+        assertTrue(read.get().isPresent());
+        for (final CompletableFuture<Long> write : writes) {
+            write.get();
+        }
+        assertEquals(writes.size(), patient.list("k/").entries().size());
+    }
+
+    @Tag("full")
+    @Test
+    void shouldNotRetainWritesThatHaveTimedOutInAMinority() throws Exception {
+        final Store impatient = openAll()[1].withTimeout(Duration.ofMillis(5));
+        cluster.partition(1);
+        final List<WeakReference<byte[]>> values = new ArrayList<>();
+        while (values.size() < 64) {
+            final Write write = Write.put("a", new byte[1024 * 1024]);
+            values.add(new WeakReference<>(write.request.value()));
+            assertThrows(GatunException.class, () -> impatient.write(write));
+        }
+        cluster.await(() -> {
+            System.gc();
+            return values.stream().filter(value -> !value.refersTo(null)).count() <= 16;
+        });
+    }
+
+    @Tag("full")
+    @Test
+    void shouldApplyWritesInOrderThatExceedTheCapacityOfTheReplica() throws Exception {
+        final Store store = openAll()[1];
+        cluster.partition(1);
+        final List<CompletableFuture<Long>> writes = IntStream.range(0, 12)
+                .mapToObj(i -> store.writeAsync(Write.put("a", new byte[i % 4 == 3 ? 1 : 1024 * 1024])))
+                .toList();
+        cluster.heal();
+        for (int i = 1; i < writes.size(); i++) {
+            assertTrue(await(writes.get(i)) > await(writes.get(i - 1)));
+        }
+    }
+}
