@@ -310,8 +310,7 @@
             <version>1.8.0</version>
             <configuration>
               <flattenMode>ossrh</flattenMode>
-              <!-- Plain interpolate does not resolve the properties that the BOM inherits. -->
-              <pomElements><dependencyManagement>extended_interpolate</dependencyManagement><profiles>remove</profiles></pomElements>
+              <pomElements><profiles>remove</profiles></pomElements>
               <updatePomFile>false</updatePomFile>
               <outputDirectory>${project.build.directory}</outputDirectory>
               <flattenedPomFilename>${project.build.finalName}.pom</flattenedPomFilename>

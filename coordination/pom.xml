@@ -6,6 +6,10 @@
   <artifactId>gatun-coordination</artifactId>
   <name>gatun-coordination</name>
   <description>A replicated store with locks, leader election, maps and counters, and typed state machines</description>
+  <properties>
+    <!-- The oldest Jackson that Codec.json supports. The tests of the test kit and the examples use the root's version. -->
+    <jackson.version>3.1.0</jackson.version>
+  </properties>
   <dependencies>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-client</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-replica</artifactId><version>${project.version}</version></dependency>

@@ -54,7 +54,7 @@ class ReleaseTest {
             <type>pom</type><scope>import</scope>
           </dependency></dependencies></dependencyManagement>
           <dependencies>
-            <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>%s
+            %s
           </dependencies>
           <build><plugins>
             <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
