@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -99,12 +100,20 @@ class ImageTest {
     /** The SBOM and the copyright file would not cover them. */
     @Test
     void shouldHaveNoNativeLibrariesInsideJars() throws IOException {
-        for (final String name : Files.readAllLines(IMAGE.resolve("lib/classpath"))) {
+        final List<String> names = new ArrayList<>(Files.readAllLines(IMAGE.resolve("lib/classpath")));
+        names.addAll(Files.readAllLines(IMAGE.resolve("lib/classpath-tools")));
+        for (final String name : names) {
             try (ZipFile jar = new ZipFile(IMAGE.resolve("lib").resolve(name).toFile())) {
                 final Stream<String> entries = jar.stream().map(ZipEntry::getName);
                 assertFalse(entries.anyMatch(entry -> entry.matches(".*[.](so|dylib|dll)")), name);
             }
         }
+    }
+
+    @Test
+    void shouldKeepTheStoreOutOfTheEngine() throws IOException {
+        final String jars = Files.readString(IMAGE.resolve("lib/classpath"));
+        assertFalse(jars.contains("rocksdb") || jars.contains("coordination"), jars);
     }
 
     /** The class path of this test has the library versions that the build resolved. */

@@ -31,13 +31,18 @@ final class LineLog extends Formatter {
         Logger.getLogger("").info(message);
     }
 
+    /** Removes the code that ends the message of a {@link GatunException}, which adds nothing for an operator. */
+    static String withoutCode(final String message) {
+        return message.replaceAll(": CS_ERR_\\w+ \\(error=\\d+\\)", "");
+    }
+
     /** Returns the message of an exception, and what its causes add to it. */
     static String describe(final Throwable failure) {
-        String text = failure instanceof GatunException ? failure.getMessage() : failure.toString();
+        String text = failure instanceof GatunException ? withoutCode(failure.getMessage()) : failure.toString();
         for (Throwable cause = failure.getCause();
                 cause != null && !(cause instanceof CsException);
                 cause = cause.getCause()) {
-            if (cause.getMessage() == null || !text.contains(cause.getMessage())) {
+            if (cause.getMessage() == null || !text.contains(withoutCode(cause.getMessage()))) {
                 text += ": " + cause;
             }
         }
@@ -51,7 +56,7 @@ final class LineLog extends Formatter {
         final String level = entry.getLevel().equals(Level.SEVERE)
                 ? "ERROR"
                 : entry.getLevel().getName();
-        return entry.getInstant().truncatedTo(ChronoUnit.MILLIS) + " " + level + " " + TerminalText.printable(text)
-                + "\n";
+        return entry.getInstant().truncatedTo(ChronoUnit.MILLIS) + " " + level + " "
+                + TerminalText.printable(withoutCode(text)) + "\n";
     }
 }

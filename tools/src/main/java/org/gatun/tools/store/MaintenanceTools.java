@@ -1,5 +1,6 @@
 package org.gatun.tools.store;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,6 +110,8 @@ final class MaintenanceTools {
         void call(final Store store) {
             try {
                 store.admin().restore(file);
+            } catch (final EOFException e) {
+                throw failure(1, "cannot read the backup " + file + ": it is truncated");
             } catch (final IOException e) {
                 throw failure(1, "cannot read the backup " + file + ": " + ToolFailure.reason(e));
             }

@@ -39,7 +39,9 @@ final class StoreStatusTool extends ClientTool {
         }
 
         String description() {
-            return report.map(StoreAdmin.Server::description).orElse("its server does not respond");
+            return report.map(StoreAdmin.Server::description)
+                    .map(LineLog::withoutCode)
+                    .orElse("its server does not respond");
         }
 
         Optional<Long> leaseMs() {
@@ -99,10 +101,11 @@ final class StoreStatusTool extends ClientTool {
         try {
             usage = store.admin().usage();
         } catch (final GatunException e) {
+            final String cause = LineLog.describe(e);
             report(
                     "unavailable",
-                    new Json().put("cause", e.getMessage()),
-                    e.getMessage(),
+                    new Json().put("cause", cause),
+                    cause,
                     nodes(store.admin().servers()));
             throw ToolFailure.silent(1);
         }
