@@ -104,10 +104,10 @@ normalize() {
 
 archive() { tar --format=gnu --sort=name --owner=0 --group=0 --numeric-owner "$@"; }
 
-# Prints the Debian packages that the Java runtime is linked against.
+# Prints the Debian packages that the Java runtime and RocksDB are linked against.
 debian_dependencies() {
   local names
-  names=$(find "$image/lib/runtime/" \( -name '*.so' -o -name java \) -exec \
+  names=$(find "$image"/lib/{runtime,native}/ \( -name '*.so' -o -name java \) -exec \
     env LC_ALL=C grep -ahoE 'GLIBC_2\.[0-9]+|libstdc\+\+\.so\.6|libz\.so\.1' {} +)
   printf 'libc6 (>= %s)' "$(printf '%s\n' GLIBC_2.28 "$names" | sed -n 's/^GLIBC_//p' | sort -V | tail -n 1)"
   [[ $names != *libstdc* ]] || printf ', libstdc++6'
@@ -205,7 +205,7 @@ build_oci() {
   cp -al "$tree/usr/share/doc/gatun" "$root/usr/share/doc"
   ln -s ../lib/gatun/sbin/gatund "$root/usr/sbin"
   ln -sr "$root"/usr/lib/gatun/bin/* "$root/usr/bin"
-  libraries=$(ldd "${programs[@]}" "$image"/lib/runtime/lib/{,server/}*.so | grep -oE '\s(/usr)?/lib[^ ]*' | grep -vF "$image" | sort -u)
+  libraries=$(ldd "${programs[@]}" "$image"/lib/runtime/lib/{,server/}*.so "$image"/lib/native/*.so | grep -oE '\s(/usr)?/lib[^ ]*' | grep -vF "$image" | sort -u)
   copy_system_files "$root" "${programs[@]}" $libraries $(find /usr/lib/locale/C.utf8 -type f) /usr/lib/os-release /usr/share/common-licenses/*
   printf '%s\n' root:x:0:0::/:/bin/sh "gatun:x:$user:$user::/var/lib/corosync:/bin/sh" >"$root/etc/passwd"
   printf '%s\n' root:x:0: "gatun:x:$user:" >"$root/etc/group"

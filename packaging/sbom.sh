@@ -2,6 +2,7 @@
 # Usage: sbom.sh IMAGE VERSION
 # Prints a CycloneDX software bill of materials of the image: its Java runtime and jars. Fails on an unlisted jar.
 # The hashes are those of the shipped files. For a jar that image.sh has stripped, they differ from upstream's.
+# The entry of rocksdbjni also stands for its library in lib/native.
 set -euo pipefail
 image=$1 version=$2
 components=$(dirname "$0")/components

@@ -16,7 +16,7 @@ Version: %{gatun_version}
 Release: 1
 Summary: Java implementation of the Corosync Cluster Engine
 Group: System Environment/Daemons
-License: BSD-3-Clause AND GPL-2.0-only WITH Classpath-exception-2.0 AND Apache-2.0 AND MIT AND BSD-2-Clause AND LGPL-2.1-only AND 0BSD
+License: BSD-3-Clause AND GPL-2.0-only WITH Classpath-exception-2.0 AND Apache-2.0 AND MIT AND BSD-2-Clause AND LGPL-2.1-only AND 0BSD AND Zlib AND bzip2-1.0.6
 %{?gatun_url:URL: %{gatun_url}}
 Provides: corosync = %{corosync_version}
 Requires: bash, coreutils, findutils, gawk, grep, sed, util-linux
@@ -72,6 +72,8 @@ fi
 /usr/sbin/gatund
 /usr/lib/gatun
 /usr/lib/systemd/system/gatun-metrics.service
+/usr/lib/systemd/system/gatun-store@.service
+/usr/lib/sysusers.d/gatun.conf
 /usr/share/bash-completion/completions/*
 %dir /usr/share/doc/gatun
 %license /usr/share/doc/gatun/copyright

@@ -29,7 +29,7 @@ final class DocExampleHosts implements AutoCloseable {
     /** The hosts that get the Gatun package. {@code gamma} does not. */
     static final List<String> WITH_PACKAGE = List.of("alpha", "beta");
 
-    private static final List<String> NAMES = List.of("alpha", "beta", "gamma");
+    static final List<String> NAMES = List.of("alpha", "beta", "gamma");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern SECTION = Pattern.compile("^(\\w+) \\{$.*?^}\\n", Pattern.MULTILINE | Pattern.DOTALL);
     /**
@@ -109,12 +109,14 @@ final class DocExampleHosts implements AutoCloseable {
 
     /** Executes all steps of a documentation page in order. */
     void follow(final String page) {
-        DocStep.of(page).stream().filter(step -> !step.has("move")).forEach(this::follow);
+        DocStep.of(page).stream()
+                .filter(step -> !step.has("move") && !step.has("store"))
+                .forEach(this::follow);
     }
 
     void follow(final DocStep step) {
         for (final String host : step.has("each")
-                ? WITH_PACKAGE
+                ? (step.has("store") ? NAMES : WITH_PACKAGE)
                 : List.of(NAMES.stream().filter(step::has).findFirst().orElse("alpha"))) {
             if (step.file().isPresent()) {
                 write(roots.get(host).file(step.file().get()), step.text());

@@ -18,6 +18,7 @@ import org.gatun.test.hosts.CheckoutPaths;
  * package, in turn.
  * <li>{@code sh soon}: retry the commands until they succeed.
  * <li>{@code sh move}: run on each node of {@link AddressChangePageTest}, not on the example hosts.
+ * <li>{@code sh store}: run by {@link StoreServiceTest}, in which all three nodes have the package.
  * <li>{@code sh checkout}: run in a checkout of Gatun.
  * <li>{@code text /FILE}, or another language: the file's new content; for {@code corosync.conf}, only the changed
  * sections.

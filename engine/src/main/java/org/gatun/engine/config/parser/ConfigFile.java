@@ -18,6 +18,8 @@ import org.gatun.engine.config.cmap.ConfigMap;
 public final class ConfigFile {
     /** The maximum file size in bytes, several hundred times what the largest cluster needs. */
     private static final int FILE_LENGTH_MAX = 16 << 20;
+    /** Admits users of this host only, until it reboots. The unit of a store's server writes a file here. */
+    private static final Path VOLATILE_ACCESS = Path.of("/run/gatun/uidgid.d");
 
     private final String name;
     private final ConfigMap keys;
@@ -34,15 +36,17 @@ public final class ConfigFile {
     }
 
     /**
-     * Reads the file and, if present, the files in the adjacent {@code uidgid.d} directory.
+     * Reads the file and, if present, the files in the adjacent {@code uidgid.d} directory and in that of {@code /run/gatun}.
      *
      * @throws ConfigurationException with exit status 8 and the message {@code parser error: FILE:LINE: reason}
      */
     public static ConfigFile read(final Path path) throws ConfigurationException {
         // The C library reads a directory as an empty file.
         final ConfigFile file = parse(path.toString(), Files.isDirectory(path) ? new byte[0] : contents(path));
-        for (final Path access : accessFiles(path.resolveSibling("uidgid.d"))) {
-            file.parseAccess(access.toString(), contents(access));
+        for (final Path directory : List.of(path.resolveSibling("uidgid.d"), VOLATILE_ACCESS)) {
+            for (final Path access : accessFiles(directory)) {
+                file.parseAccess(access.toString(), contents(access));
+            }
         }
         return file;
     }
