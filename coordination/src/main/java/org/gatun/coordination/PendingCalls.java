@@ -124,6 +124,10 @@ final class PendingCalls {
         calls.values().forEach(this::enqueue);
     }
 
+    boolean hasWrites() {
+        return !writes.isEmpty();
+    }
+
     boolean hasPromptCalls() {
         return promptCalls > 0;
     }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *  on another node                the server of its own node
  * </pre>
  *
- * A long write on a slow network looks like silence. The time therefore doubles with each change, until a call succeeds.
+ * A long write on a slow network looks like silence. The time therefore doubles with each change, until a write
+ * completes or none is pending.
  */
 final class ServerSelector {
     private static final int MAX_BACKOFF = 32;
@@ -52,11 +53,15 @@ final class ServerSelector {
         isReplyDue = true;
     }
 
-    /** Records data from the current server. */
-    void onData(final boolean isMoreDue, final boolean completesWrite) {
+    /**
+     * Records data from the current server.
+     *
+     * @param isWriteDelayed whether a write is pending, and the data has completed none
+     */
+    void onData(final boolean isMoreDue, final boolean isWriteDelayed) {
         isReplyDue = isMoreDue;
         silentSinceNs = System.nanoTime();
-        backoff = completesWrite || !isMoreDue ? 1 : backoff;
+        backoff = isWriteDelayed ? backoff : 1;
     }
 
     /** Returns for how long the client has waited for a sign of life from any server. */

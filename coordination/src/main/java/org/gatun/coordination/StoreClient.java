@@ -267,7 +267,10 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
             addCompletions(call, response.reply(), completions);
         }
         if (frame.bytes().length > 0) {
-            selector().onData(calls.hasPromptCalls(), call != null && call.request.kind() == Kind.WRITE);
+            selector()
+                    .onData(
+                            calls.hasPromptCalls(),
+                            calls.hasWrites() && (call == null || call.request.kind() != Kind.WRITE));
         }
         flush();
     }

@@ -1,6 +1,7 @@
 package org.gatun.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +21,7 @@ import java.util.stream.IntStream;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
+import org.gatun.coordination.Request.Op;
 import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,6 +126,24 @@ class StoreFaultTest extends StoreFixture {
         assertEquals(3, nextOrder(1));
         assertEquals(4, client.store.counter("orders").incrementAndGet());
         start(1);
+        cluster.await(() -> client.findServer() == 1);
+    }
+
+    private static void readUntilClosed(final Store store) {
+        store.client.call(new Request(Op.GET, "a", 0)).thenRun(() -> readUntilClosed(store));
+    }
+
+    /** With two readers, a reply is due at all times. */
+    @Test
+    void shouldEndTheBackoffOfAClientThatKeepsReading() throws Throwable {
+        create();
+        final LossyClient client = new LossyClient(this, 1);
+        cluster.await(() -> client.findServer() == 1);
+        whileSilent(1, () -> {
+            readUntilClosed(client.store);
+            readUntilClosed(client.store);
+            assertNotEquals(1, client.findServer());
+        });
         cluster.await(() -> client.findServer() == 1);
     }
 
