@@ -46,16 +46,18 @@ final class PendingCalls {
 
     private final NavigableMap<Long, Pending> calls = new TreeMap<>();
     private final NavigableSet<Long> writes = new TreeSet<>();
+    private final NavigableSet<Long> promptCalls = new TreeSet<>();
     private final SequencedMap<Long, Pending> unsent = new LinkedHashMap<>();
 
     private long lastNumber;
     private long sentBytes;
-    private int promptCalls;
 
     Pending add(final Request request) {
         final Pending call = new Pending(++lastNumber, request);
         calls.put(call.number, call);
-        promptCalls += call.isPrompt() ? 1 : 0;
+        if (call.isPrompt()) {
+            promptCalls.add(call.number);
+        }
         if (request.kind() == Kind.WRITE) {
             writes.add(call.number);
         }
@@ -111,7 +113,7 @@ final class PendingCalls {
         final Pending call = calls.remove(number);
         if (call != null) {
             writes.remove(number);
-            promptCalls -= call.isPrompt() ? 1 : 0;
+            promptCalls.remove(number);
             sentBytes -= unsent.remove(number) == null ? call.windowBytes() : 0;
         }
         return call;
@@ -124,12 +126,12 @@ final class PendingCalls {
         calls.values().forEach(this::enqueue);
     }
 
-    boolean hasWrites() {
-        return !writes.isEmpty();
+    boolean isOldestPrompt(final long number) {
+        return hasPromptCalls() && promptCalls.first() == number;
     }
 
     boolean hasPromptCalls() {
-        return promptCalls > 0;
+        return !promptCalls.isEmpty();
     }
 
     boolean isEmpty() {

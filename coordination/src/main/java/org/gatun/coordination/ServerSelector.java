@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *  on another node                the server of its own node
  * </pre>
  *
- * A long write on a slow network looks like silence. The time therefore doubles with each change, until a write
- * completes or none is pending.
+ * A long call on a slow network looks like silence. The time therefore doubles with each change, until the
+ * oldest call completes.
  */
 final class ServerSelector {
     private static final int MAX_BACKOFF = 32;
@@ -56,12 +56,12 @@ final class ServerSelector {
     /**
      * Records data from the current server.
      *
-     * @param isWriteDelayed whether a write is pending, and the data has completed none
+     * @param completesOldest whether it completes the call whose reply has been due for the longest time
      */
-    void onData(final boolean isMoreDue, final boolean isWriteDelayed) {
+    void onData(final boolean isMoreDue, final boolean completesOldest) {
         isReplyDue = isMoreDue;
         silentSinceNs = System.nanoTime();
-        backoff = isWriteDelayed ? backoff : 1;
+        backoff = completesOldest || !isMoreDue ? 1 : backoff;
     }
 
     /** Returns for how long the client has waited for a sign of life from any server. */

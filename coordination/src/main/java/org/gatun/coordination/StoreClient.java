@@ -261,16 +261,12 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
             closeChannel();
             return;
         }
-        Pending call = null;
+        final boolean completesOldest = response != null && calls.isOldestPrompt(response.number());
         if (response != null && observe(response.position(), completions)) {
-            call = calls.onResponse(response);
-            addCompletions(call, response.reply(), completions);
+            addCompletions(calls.onResponse(response), response.reply(), completions);
         }
         if (frame.bytes().length > 0) {
-            selector()
-                    .onData(
-                            calls.hasPromptCalls(),
-                            calls.hasWrites() && (call == null || call.request.kind() != Kind.WRITE));
+            selector().onData(calls.hasPromptCalls(), completesOldest);
         }
         flush();
     }

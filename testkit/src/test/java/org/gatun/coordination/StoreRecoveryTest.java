@@ -125,20 +125,21 @@ class StoreRecoveryTest extends StoreFixture {
                 .mapToObj(i -> Write.put("k/" + i, bytes("x")))
                 .toList());
         writer.write(Write.put("owned", bytes("")).ownedBy(writer.openSession()));
-        // A write at both ends of the keys precedes each message of the backup.
+        // A write at both ends of the keys precedes each request of the backup.
+        operator.store.get("ready");
+        final Thread tester = Thread.currentThread();
         final AtomicInteger step = new AtomicInteger();
         final Map<Long, Listing> states = new ConcurrentHashMap<>();
         operator.isDropped = _ -> {
-            synchronized (states) {
-                final int i = step.getAndIncrement();
-                states.put(
-                        writer.writeAll(List.of(
-                                Write.put("k/", bytes("" + i)),
-                                Write.delete("k/" + i),
-                                Write.put("k/z" + i, bytes("")))),
-                        writer.list("k/"));
+            if (Thread.currentThread() != tester) {
                 return false;
             }
+            final int i = step.getAndIncrement();
+            states.put(
+                    writer.writeAll(List.of(
+                            Write.put("k/", bytes("" + i)), Write.delete("k/" + i), Write.put("k/z" + i, bytes("")))),
+                    writer.list("k/"));
+            return false;
         };
         final Path backup = directory.resolve("backup");
         final long revision = operator.store.admin().backup(backup);
