@@ -23,6 +23,7 @@ import java.util.ServiceLoader;
 public interface Gatun extends AutoCloseable {
     /**
      * Connects to the local engine, which may be Gatun or C corosync. Waits up to ten seconds for the engine to start.
+     * The environment variable {@code GATUN_IPC_NAME_SUFFIX} selects one of several. For development, {@code gatun dev} runs one.
      *
      * @throws GatunException LIBRARY if no engine is running; TRY_AGAIN if it has not formed a ring yet; ACCESS if this
      *     user is not allowed to connect

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.gatun.Gatun;
 import org.gatun.ReplicaOptions;
@@ -91,6 +92,8 @@ public final class DevTool extends ServerTool {
     }
 
     private void serveFrom(final Path directory) throws IOException, InterruptedException {
+        // A new store is unavailable until it is created, which would look like an error.
+        LineLog.setLevel(Level.WARNING);
         try (GatunEngine engine = startEngine();
                 Gatun gatun = engine.connect()) {
             final List<StoreServer> servers = new ArrayList<>();
@@ -105,6 +108,7 @@ public final class DevTool extends ServerTool {
                                 + String.join(", ", stores) + ". Ctrl-C stops it"
                                 + (keptDirectory.isEmpty() ? ", and deletes the data." : "."))
                         .flush();
+                LineLog.setLevel(Level.INFO);
                 awaitAnyClosed(servers);
             } finally {
                 servers.forEach(StoreServer::close);

@@ -27,6 +27,10 @@ final class LineLog extends Formatter {
         LogManager.getLogManager().reset();
     }
 
+    static void setLevel(final Level level) {
+        Logger.getLogger("").setLevel(level);
+    }
+
     static void info(final String message) {
         Logger.getLogger("").info(message);
     }
@@ -38,25 +42,28 @@ final class LineLog extends Formatter {
 
     /** Returns the message of an exception, and what its causes add to it. */
     static String describe(final Throwable failure) {
-        String text = failure instanceof GatunException ? withoutCode(failure.getMessage()) : failure.toString();
-        for (Throwable cause = failure.getCause();
-                cause != null && !(cause instanceof CsException);
-                cause = cause.getCause()) {
+        return withCauses(
+                failure instanceof GatunException ? failure.getMessage() : failure.toString(), failure.getCause());
+    }
+
+    /** Appends what a chain of exceptions, which may be null, adds to a message. */
+    private static String withCauses(final String message, final Throwable first) {
+        String text = message;
+        for (Throwable cause = first; cause != null && !(cause instanceof CsException); cause = cause.getCause()) {
             if (cause.getMessage() == null || !text.contains(withoutCode(cause.getMessage()))) {
                 text += ": " + cause;
             }
         }
-        return text;
+        return withoutCode(text);
     }
 
     @Override
     public String format(final LogRecord entry) {
-        final String text =
-                formatMessage(entry) + (entry.getThrown() == null ? "" : ": " + describe(entry.getThrown()));
+        final String text = withCauses(formatMessage(entry), entry.getThrown());
         final String level = entry.getLevel().equals(Level.SEVERE)
                 ? "ERROR"
                 : entry.getLevel().getName();
-        return entry.getInstant().truncatedTo(ChronoUnit.MILLIS) + " " + level + " "
-                + TerminalText.printable(withoutCode(text)) + "\n";
+        return entry.getInstant().truncatedTo(ChronoUnit.MILLIS) + " " + level + " " + TerminalText.printable(text)
+                + "\n";
     }
 }
