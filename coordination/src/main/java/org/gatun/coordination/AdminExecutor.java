@@ -1,12 +1,17 @@
 package org.gatun.coordination;
 
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -21,9 +26,12 @@ import org.jspecify.annotations.Nullable;
 /** Executes the operations of {@link StoreAdmin} that call the replica, one at a time and on a thread of their own. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
 final class AdminExecutor {
+    /** A backup also has the changes that were made while it was written. */
+    private static final int UPLOAD_PER_QUOTA = 4;
+
     private final Replica replica;
     private final Path directory;
-    private final long maxUploadBytes;
+    private final long quotaBytes;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             0,
             1,
@@ -36,13 +44,12 @@ final class AdminExecutor {
     /** The backup that a client is sending, in a file without a name. */
     private volatile @Nullable FileChannel upload;
 
-    private long uploader;
+    private volatile long uploader;
 
     AdminExecutor(final Replica replica, final Path directory, final long quotaBytes) {
         this.replica = replica;
         this.directory = directory;
-        // A backup also has the changes that were made while it was written.
-        maxUploadBytes = 4 * quotaBytes;
+        this.quotaBytes = quotaBytes;
     }
 
     /** Executes a call without blocking. Cancelling its future interrupts it. */
@@ -52,7 +59,7 @@ final class AdminExecutor {
                 run(call);
                 reply.complete(Reply.of(0, List.of()));
             } catch (final IOException | RuntimeException e) {
-                discardUpload();
+                discardUploadOf(call.client());
                 reply.complete(Reply.failure(Store.unwrap(e)));
             }
         });
@@ -67,8 +74,9 @@ final class AdminExecutor {
             case UPLOAD ->
                 Channels.newOutputStream(uploadOf(call)).write(call.request().value());
             case RESTORE -> {
-                replica.recoverFromSnapshot(
-                        Channels.newInputStream(uploadOf(call).position(0)));
+                final FileChannel file = uploadOf(call);
+                checkQuota(new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0)))));
+                replica.recoverFromSnapshot(Channels.newInputStream(file.position(0)));
                 discardUpload();
             }
             default ->
@@ -83,8 +91,8 @@ final class AdminExecutor {
             throw refusal(
                     "a backup replaces only a store that is lost or not created. Stop all servers, and start them with empty directories");
         }
-        if (offset > maxUploadBytes) {
-            throw refusal("the backup is much larger than the quota of this server");
+        if (offset > UPLOAD_PER_QUOTA * quotaBytes) {
+            throw tooLarge();
         }
         if (offset == 0) {
             discardUpload();
@@ -102,8 +110,45 @@ final class AdminExecutor {
         return file;
     }
 
+    /** Refuses a backup for which the heap may be too small, before the state machine reads it. */
+    private void checkQuota(final DataInputStream backup) throws IOException {
+        if (backup.readInt() != StoreMachine.BACKUP_FORMAT) {
+            throw refusal("the file is not a backup of a store of this release");
+        }
+        final Map<String, Long> sizes = new HashMap<>();
+        long bytes = 0;
+        // Within one revision, a write may precede the deletion that makes space for it.
+        while (bytes <= quotaBytes + Store.MAX_TRANSACTION_BYTES && backup.readBoolean()) {
+            final Entry entry = Entry.read(backup);
+            final Long former =
+                    entry.isDeleted() ? sizes.remove(entry.key()) : sizes.put(entry.key(), entry.footprint());
+            bytes += sizes.getOrDefault(entry.key(), 0L) - Objects.requireNonNullElse(former, 0L);
+        }
+        if (bytes > quotaBytes) {
+            throw tooLarge();
+        }
+    }
+
+    private GatunException tooLarge() {
+        return refusal(
+                "the backup exceeds this server's quota of " + quotaBytes + " bytes. Raise the quota of every server");
+    }
+
     private static GatunException refusal(final String reason) {
         return new GatunException(reason, CsError.FAILED_OPERATION);
+    }
+
+    /** Frees the disk space of a client's incomplete upload, without blocking. */
+    void onDisconnect(final long client) {
+        if (uploader == client) {
+            thread.execute(() -> discardUploadOf(client));
+        }
+    }
+
+    private void discardUploadOf(final long client) {
+        if (uploader == client) {
+            discardUpload();
+        }
     }
 
     private void discardUpload() {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 // The dependent actions do not throw, and futures are compared by identity.
 @SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
 final class CallExecutor {
-    /** How long to wait for another write, which tells the other replicas of a commit as well as a read does. */
+    /** How long to wait for another write, which notifies the other replicas of a commit as well as a read does. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final StoreMachine machine;
@@ -38,7 +38,7 @@ final class CallExecutor {
     private final AtomicInteger commandsInFlight = new AtomicInteger();
     private final Thread reader;
 
-    /** Whether a read is due even without a query. It tells the other replicas of a commit before their next tick. */
+    /** Whether a read is due even without a query. It notifies the other replicas of a commit before their next tick. */
     private volatile boolean isReadDue;
 
     private volatile long lastCommandNs;

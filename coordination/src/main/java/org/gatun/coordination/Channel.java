@@ -121,7 +121,7 @@ final class Channel {
         return Wire.decode(message.flip(), reader);
     }
 
-    /** Stops sending, and tells the peer if that is possible now. */
+    /** Stops sending, and notifies the peer if that is possible now. */
     void close() {
         isClosed = true;
         mailbox.offer(peer, new Message.Reset(id).encode());

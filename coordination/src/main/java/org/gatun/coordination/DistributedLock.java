@@ -1,7 +1,6 @@
 package org.gatun.coordination;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +50,7 @@ public final class DistributedLock {
     /**
      * Waits for the lock. After a timeout or an interrupt, the request leaves the queue.
      *
-     * @param timeout how long to wait for other holders. The store itself gets at least a second to commit the request, and
+     * @param timeout how long to wait for other holders. The store itself gets the first second to commit the request, and
      *     a second to remove it
      * @return the grant, which the caller must close, or an empty value if others were ahead until the timeout
      * @throws org.gatun.GatunException TIMEOUT if the store has not committed the request, for example without a majority;
@@ -76,24 +75,22 @@ public final class DistributedLock {
     private Optional<LockGrant> tryAcquire(final StoreSession session, final long startNs, final long timeoutNs)
             throws InterruptedException {
         final String key = prefix + StoreSession.idOf(session.key) + "/" + store.client.sequence.incrementAndGet();
+        final PendingCalls.Pending enqueue =
+                store.client.call(new Request(Op.ENQUEUE, key, 0, session.key, Wire.EMPTY));
         long token = 0;
         try {
-            Reply place = call(
-                    session,
-                    new Request(Op.ENQUEUE, key, 0, session.key, Wire.EMPTY),
-                    startNs,
-                    Math.max(timeoutNs, MIN_CALL_TIMEOUT_NS));
+            Reply place = await(session, enqueue, startNs, Math.max(timeoutNs, MIN_CALL_TIMEOUT_NS));
             token = place.number();
             while (!place.entries().isEmpty()) {
                 final String previous = place.entries().getFirst().key();
-                place = call(session, new Request(Op.AWAIT, previous, 0, key, Wire.EMPTY), startNs, timeoutNs);
+                place = await(session, store.client.call(Request.await(previous, key)), startNs, timeoutNs);
             }
             // The replies may be old, so only the lease shows that the request still exists.
             Store.await(session.opened, MIN_CALL_TIMEOUT_NS);
             session.checkOpen();
             return Optional.of(new LockGrant(store, session, key, token));
         } catch (final TimeoutException e) {
-            final CompletableFuture<Reply> removed = store.client.remove(key);
+            final CompletableFuture<?> removed = store.client.undo(enqueue);
             if (token == 0) {
                 throw store.timedOut();
             }
@@ -101,22 +98,23 @@ public final class DistributedLock {
             Store.awaitQuietly(removed, MIN_CALL_TIMEOUT_NS);
             return Optional.empty();
         } catch (final InterruptedException | RuntimeException | Error e) {
-            final CompletableFuture<Reply> _ = store.client.remove(key);
+            final CompletableFuture<?> _ = store.client.undo(enqueue);
             throw e;
         }
     }
 
     /** Returns the process that holds the lock, if any does. */
     public Optional<Member> holder() {
-        return new Listing(store, prefix)
-                .stream().min(Comparator.comparingLong(Entry::revision)).flatMap(Entry::owner);
+        return store.call(new Request(Op.HOLDER, prefix, 0)).entries().stream()
+                .findFirst()
+                .flatMap(Entry::owner);
     }
 
-    private Reply call(final StoreSession session, final Request request, final long startNs, final long timeoutNs)
+    private static Reply await(
+            final StoreSession session, final CompletableFuture<Reply> call, final long startNs, final long timeoutNs)
             throws InterruptedException, TimeoutException {
-        final CompletableFuture<Reply> call = session.bind(store.client.call(request));
         try {
-            return Store.await(call, timeoutNs - (System.nanoTime() - startNs));
+            return Store.await(session.bind(call), timeoutNs - (System.nanoTime() - startNs));
         } finally {
             call.cancel(false);
         }

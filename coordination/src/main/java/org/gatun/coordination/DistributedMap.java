@@ -32,12 +32,12 @@ public final class DistributedMap<V> {
 
     /** Creates or replaces a key. */
     public void put(final String key, final V value) {
-        store.write(encode(key, value));
+        store.write(putting(key, value));
     }
 
     /** Creates a key, and returns whether it was absent. If it was not, nothing changes. */
     public boolean putIfAbsent(final String key, final V value) {
-        return store.write(encode(key, value).ifRevision(0)) != 0;
+        return store.write(putting(key, value).ifRevision(0)) != 0;
     }
 
     /** Removes a key, and returns whether it existed. */
@@ -56,7 +56,7 @@ public final class DistributedMap<V> {
         while (true) {
             final Optional<Entry> current = store.get(prefix + key);
             final Optional<V> next = update.apply(current.map(this::decode));
-            final Write write = next.map(value -> encode(key, value)).orElseGet(() -> Write.delete(prefix + key));
+            final Write write = next.map(value -> putting(key, value)).orElseGet(() -> Write.delete(prefix + key));
             if (current.isEmpty() && next.isEmpty()
                     || store.write(write.ifRevision(current.map(Entry::revision).orElse(0L))) != 0) {
                 return next;
@@ -79,7 +79,11 @@ public final class DistributedMap<V> {
 
     /** Returns the write that creates or replaces a key, for {@link Store#writeAll}, a condition or an owner. */
     public Write putting(final String key, final V value) {
-        return encode(key, value);
+        try {
+            return Write.put(prefix + key, codec.encode(value));
+        } catch (final IOException e) {
+            throw new GatunException("cannot encode the value of " + prefix + key + ": " + e, CsError.MESSAGE_ERROR, e);
+        }
     }
 
     /** Returns the write that removes a key, like {@link #putting}. */
@@ -89,14 +93,6 @@ public final class DistributedMap<V> {
 
     String keyOf(final Entry entry) {
         return entry.key().substring(prefix.length());
-    }
-
-    private Write encode(final String key, final V value) {
-        try {
-            return Write.put(prefix + key, codec.encode(value));
-        } catch (final IOException e) {
-            throw new GatunException("cannot encode the value of " + prefix + key + ": " + e, CsError.MESSAGE_ERROR, e);
-        }
     }
 
     V decode(final Entry entry) {

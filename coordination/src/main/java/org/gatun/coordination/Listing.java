@@ -7,13 +7,12 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.gatun.coordination.Request.Op;
 
 /**
  * The keys with one prefix at one revision, sorted. It holds only the first page, of about 256 KiB. An iteration fetches the
  * others one by one, and so blocks and fails like the calls of the {@link Store}. It throws {@link
- * RevisionUnavailableException} once 16 MiB of entries have been replaced since that revision. Thread-safe, but its iterators
- * are not.
+ * RevisionUnavailableException} once 16 MiB of entries have been replaced since that revision, and may do so after a change to a
+ * server that has started since. Thread-safe, but its iterators are not.
  */
 public final class Listing implements Iterable<Entry> {
     final Reply firstPage;
@@ -24,7 +23,7 @@ public final class Listing implements Iterable<Entry> {
     Listing(final Store store, final String prefix) {
         this.store = store;
         this.prefix = prefix;
-        firstPage = store.call(new Request(Op.LIST, prefix, Request.ANY));
+        firstPage = store.call(Request.page(prefix, Request.ANY, ""));
     }
 
     /** Returns the store's revision, after which a {@linkplain Store#watch watch} continues. */
@@ -33,8 +32,8 @@ public final class Listing implements Iterable<Entry> {
     }
 
     Reply pageAfter(final Reply page) {
-        return store.call(new Request(
-                Op.LIST, prefix, revision(), page.entries().getLast().key(), Wire.EMPTY));
+        return store.call(
+                Request.page(prefix, revision(), page.entries().getLast().key()));
     }
 
     @Override
@@ -67,7 +66,7 @@ public final class Listing implements Iterable<Entry> {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(iterator(), Spliterator.ORDERED), false);
     }
 
-    /** Fetches all entries into an immutable list, for which the heap must have room. */
+    /** Fetches all entries into an immutable list, which must fit into the heap. */
     public List<Entry> entries() {
         return stream().toList();
     }

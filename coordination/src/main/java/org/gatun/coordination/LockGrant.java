@@ -57,13 +57,14 @@ public final class LockGrant implements AutoCloseable {
     }
 
     /**
-     * Returns a new future that completes, on a virtual thread, when the lock is lost. Unless this process was paused, it then has
-     * a quarter of the lease to stop before another can receive the lock. The future is cancelled at the release.
+     * Returns a new future that completes, on a thread of its own, when the lock is lost. Unless this process was paused or has
+     * closed the store, it then has a quarter of the lease to stop before another can receive the lock.
+     * The future is cancelled at the release.
      */
     public CompletableFuture<Void> whenLost() {
         final CompletableFuture<Void> lost = new CompletableFuture<>();
         released.handleAsync(
-                (value, failure) -> failure == null ? lost.cancel(false) : lost.complete(null), Store.CALLBACKS);
+                (value, failure) -> failure == null ? lost.cancel(false) : lost.complete(null), Store.LOSS_CALLBACKS);
         return lost;
     }
 

@@ -24,6 +24,9 @@ final class PendingCalls {
         /** The argument of a watch advances while nothing matches. */
         volatile Request request;
 
+        /** Whether any server may have received the call. Guarded like the other calls. */
+        boolean wasSent;
+
         private final long number;
         private Position seen = Position.UNKNOWN;
 
@@ -32,7 +35,7 @@ final class PendingCalls {
             this.request = request;
         }
 
-        /** Returns whether a working server answers at once. */
+        /** Returns whether a working server responds at once. */
         boolean isPrompt() {
             return request.kind() != Kind.WAIT && request.kind() != Kind.ADMIN;
         }
@@ -82,12 +85,13 @@ final class PendingCalls {
             return null;
         }
         final Pending call = unsent.pollFirstEntry().getValue();
+        call.wasSent = true;
         sentBytes += call.windowBytes();
         call.seen = call.seen.state() == 0 ? seen : call.seen;
         return new Call(client, call.number, writes.isEmpty() ? 0 : writes.first(), call.seen, call.request);
     }
 
-    /** Removes and returns the call that a response answers, or returns {@code null} if it was withdrawn. */
+    /** Removes and returns the call of a response, or returns {@code null} if it was withdrawn. */
     @Nullable
     Pending onResponse(final Response response) {
         final Pending call = remove(response.number());

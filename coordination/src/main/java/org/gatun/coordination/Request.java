@@ -29,7 +29,7 @@ record Request(Op op, String key, long argument, String session, byte[] value, S
         READ,
         /** A read whose reply waits for a change. */
         WAIT,
-        /** An operation of one server, which may take long. */
+        /** An operation of one server that is neither a command nor a query. It may take long. */
         ADMIN
     }
 
@@ -64,7 +64,7 @@ record Request(Op op, String key, long argument, String session, byte[] value, S
         CHANGES(Kind.READ),
         /** Returns a revision up to which the connection's earlier watches have no change, unless they have a reply. */
         PING(Kind.READ),
-        /** Returns the size and the quota, as the revisions of two entries. */
+        /** Returns the size and the quota, as two longs in the value of an entry. */
         USAGE(Kind.READ),
         /** Like {@link #CHANGES}, but waits for one. */
         WATCH(Kind.WAIT),
@@ -79,7 +79,9 @@ record Request(Op op, String key, long argument, String session, byte[] value, S
         /** Restores the uploaded backup, whose length is the argument. */
         RESTORE(Kind.ADMIN),
         /** Makes the nodes in the value the voters. */
-        CHANGE_VOTERS(Kind.ADMIN);
+        CHANGE_VOTERS(Kind.ADMIN),
+        /** Returns the request that holds the lock whose queue has this prefix. */
+        HOLDER(Kind.READ);
 
         final Kind kind;
 
@@ -98,6 +100,14 @@ record Request(Op op, String key, long argument, String session, byte[] value, S
 
     static Request ofNodes(final Op op, final String key, final long argument, final Set<Integer> nodes) {
         return new Request(op, key, argument, "", Wire.encode(nodes, Wire::writeNodes));
+    }
+
+    static Request page(final String prefix, final long revision, final String afterKey) {
+        return new Request(Op.LIST, prefix, revision, afterKey, Wire.EMPTY);
+    }
+
+    static Request await(final String predecessor, final String waiter) {
+        return new Request(Op.AWAIT, predecessor, 0, waiter, Wire.EMPTY);
     }
 
     Set<Integer> nodes() {

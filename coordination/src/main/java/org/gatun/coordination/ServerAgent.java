@@ -124,6 +124,7 @@ final class ServerAgent implements Mailbox.Listener {
         final ClientConnection connection = connections.remove(client);
         if (connection != null) {
             executor.cancel(connection.close());
+            admin.onDisconnect(client.incarnation());
         }
     }
 

@@ -47,7 +47,7 @@ final class ServerSelector {
         return stallBoundNs;
     }
 
-    /** Records that the client has begun a call which a working server answers at once. */
+    /** Records that the client has begun a call to which a working server responds at once. */
     void expectReply() {
         silentSinceNs = isReplyDue ? silentSinceNs : System.nanoTime();
         isReplyDue = true;

@@ -11,6 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -52,11 +55,25 @@ public final class Store implements AutoCloseable {
     /** Runs the application's dependent actions, which may block. */
     static final Executor CALLBACKS = Thread::startVirtualThread;
 
+    /** Like {@link #CALLBACKS}, for the loss of a lease. Virtual threads do not run while others occupy all carriers. */
+    static final Executor LOSS_CALLBACKS = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("gatun-store-callback").daemon().factory());
+
     static final System.Logger LOG = System.getLogger(Store.class.getName());
     static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
+    private static final int MAX_WAITING_LOG_LINES = 1024;
+    private static final Executor LOG_WRITER = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(MAX_WAITING_LOG_LINES),
+            Thread.ofPlatform().name("gatun-store-log").daemon().factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
+
     private static final int MAX_KEY_LENGTH = 4096;
-    private static final int MAX_TRANSACTION_BYTES = 2 * 1024 * 1024;
+    static final int MAX_TRANSACTION_BYTES = 2 * 1024 * 1024;
     private static final Duration MAX_CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     final StoreClient client;
@@ -102,7 +119,7 @@ public final class Store implements AutoCloseable {
 
     /** Logs on another thread, because an appender may block. */
     static void log(final Level level, final String name, final String message) {
-        CALLBACKS.execute(() -> LOG.log(level, "store " + name + ": " + message));
+        LOG_WRITER.execute(() -> LOG.log(level, "store " + name + ": " + message));
     }
 
     static String checkKey(final String key) {
@@ -273,7 +290,8 @@ public final class Store implements AutoCloseable {
 
     /**
      * Interrupts the {@linkplain LeaderElection#run jobs} of this client, and waits up to ten seconds for them, even
-     * after an interrupt. Then releases its sessions and locks. If no server responds within two stall bounds, they
+     * after an interrupt. Then releases its sessions and locks, so other holders must have stopped before.
+     * If no server responds within two stall bounds, they
      * expire with their lease. Idempotent.
      */
     @Override
@@ -321,8 +339,19 @@ public final class Store implements AutoCloseable {
         try {
             return future.get(timeoutNs, TimeUnit.NANOSECONDS);
         } catch (final ExecutionException e) {
-            throw unwrap(Objects.requireNonNull(e.getCause()));
+            throw withCallerStack(unwrap(Objects.requireNonNull(e.getCause())));
         }
+    }
+
+    /** Copies an exception of another thread, so that its stack trace shows the call that has failed. */
+    static GatunException withCallerStack(final GatunException failure) {
+        final String message = Reply.descriptionOf(failure);
+        return switch (failure) {
+            case SessionEndedException _ -> new SessionEndedException(message);
+            case RevisionUnavailableException _ -> new RevisionUnavailableException(message);
+            case final StateLostException loss -> new StateLostException(message, loss.hasSurvivor());
+            default -> new GatunException(message, failure.error(), failure.getCause());
+        };
     }
 
     /** Waits briefly for a deletion that continues in any case. */

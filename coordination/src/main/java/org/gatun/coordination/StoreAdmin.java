@@ -5,6 +5,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,8 +105,8 @@ public final class StoreAdmin {
     /** Returns the size and the quota. */
     public Usage usage() {
         final Reply reply = store.call(new Request(Op.USAGE, "", 0));
-        return new Usage(
-                reply.entries().getFirst().revision(), reply.entries().getLast().revision(), reply.number());
+        final ByteBuffer sizes = ByteBuffer.wrap(reply.entries().getFirst().bytes);
+        return new Usage(sizes.getLong(), sizes.getLong(), reply.number());
     }
 
     /** Returns the sessions. */
@@ -222,7 +223,7 @@ public final class StoreAdmin {
         long revision = 0;
         Reply page;
         do {
-            page = store.call(new Request(Op.LIST, "", Request.ANY, last, Wire.EMPTY));
+            page = store.call(Request.page("", Request.ANY, last));
             while (!last.isEmpty() && revision < page.number()) {
                 final Reply changes = store.call(new Request(Op.CHANGES, "", revision));
                 for (final Entry change : changes.entries()) {
@@ -252,10 +253,10 @@ public final class StoreAdmin {
      * affects clients like {@link #recover}.
      *
      * @throws IOException if the file is unreadable or damaged, in which case nothing has changed
-     * @throws GatunException FAILED_OPERATION if the store is intact
+     * @throws GatunException FAILED_OPERATION if the store is intact, or the backup exceeds the quota
      */
     public void restore(final Path file) throws IOException {
-        store.client.pins.incrementAndGet();
+        store.client.restoresInProgress.incrementAndGet();
         try (InputStream raw = Files.newInputStream(file);
                 InputStream in = new GZIPInputStream(raw, BUFFER_BYTES)) {
             long offset = 0;
@@ -265,7 +266,7 @@ public final class StoreAdmin {
             }
             store.call(new Request(Op.RESTORE, "", offset));
         } finally {
-            store.client.pins.decrementAndGet();
+            store.client.restoresInProgress.decrementAndGet();
         }
     }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the calls of a {@link Store} to one server at a time, and repeats them when it changes the server. Thread-safe: its
- * monitor guards the fields that are not final, and no future is completed while it is held.
+ * monitor guards the fields that are not final, and no dependent action of a caller runs while it is held.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
 final class StoreClient implements Mailbox.Listener, Channel.Owner {
@@ -46,7 +46,7 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
     /** Makes the keys of sessions and locks unique. */
     final AtomicLong sequence = new AtomicLong();
     /** The number of restores in progress. Their uploads need the client to keep its server. */
-    final AtomicInteger pins = new AtomicInteger();
+    final AtomicInteger restoresInProgress = new AtomicInteger();
 
     private final PendingCalls calls = new PendingCalls();
     private final Object closing = new Object();
@@ -129,6 +129,15 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
         return call == null ? null : Wire.encode(call, Call::write);
     }
 
+    /** Withdraws the call that creates the key of a lock, and removes that key if a server may have received the call. */
+    CompletableFuture<?> undo(final Pending creation) {
+        creation.cancel(false);
+        synchronized (this) {
+            withdraw(creation);
+            return creation.wasSent ? remove(creation.request.key()) : CompletableFuture.completedFuture(true);
+        }
+    }
+
     /** Deletes the key of a lock or a session, however many attempts it takes. The future reports only the first. */
     CompletableFuture<Reply> remove(final String key) {
         return call(new Request(Op.DELETE, key, Request.ANY)).whenComplete((reply, failure) -> {
@@ -195,7 +204,7 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
         }
     }
 
-    /** Returns whether no server has answered for a lease, which is longer than the ring stalls when a host dies. */
+    /** Returns whether no server has responded for a lease, which is longer than the ring stalls when a host dies. */
     synchronized boolean isCutOff() {
         return isCutOff && selector().silenceNs() >= maxSilenceNs;
     }
@@ -242,7 +251,7 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
     }
 
     private void onOffer(final Member server, final Message.Offer offer) {
-        if ((channel == null || pins.get() == 0) && selector().onOffer(server, offer)) {
+        if ((channel == null || restoresInProgress.get() == 0) && selector().onOffer(server, offer)) {
             if (channel != null) {
                 channel.close();
             }

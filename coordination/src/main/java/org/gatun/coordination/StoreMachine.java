@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -267,14 +268,26 @@ final class StoreMachine implements StateMachine {
                 }
                 yield keys.get(key) != null ? null : Reply.of(keys.revision(), predecessorOf(request.session()));
             }
-            case USAGE ->
+            case HOLDER ->
                 Reply.of(
                         keys.revision(),
-                        List.of(Entry.deletion("size", keys.bytes(false), ""), Entry.deletion("quota", quota(), "")));
-            default -> {
+                        keys.withPrefix(key).stream()
+                                .min(Comparator.comparingLong(Entry::revision))
+                                .filter(first -> predecessorOf(first.key()).isEmpty())
+                                .stream()
+                                .toList());
+            case USAGE -> {
+                final byte[] sizes = ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(keys.bytes(false))
+                        .putLong(quota())
+                        .array();
+                yield Reply.of(keys.revision(), List.of(new Entry("", keys.revision(), "", sizes, false)));
+            }
+            case GET, PING -> {
                 final Entry entry = keys.get(key);
                 yield Reply.of(keys.revision(), entry == null ? List.of() : List.of(entry));
             }
+            default -> Reply.failure(Status.FAILED, "not a query: " + request.op());
         };
     }
 

@@ -104,7 +104,7 @@ public final class StoreSession implements AutoCloseable {
     void checkOpen() {
         endIfLapsed();
         if (cause.isDone()) {
-            throw cause.join();
+            throw Store.withCallerStack(cause.join());
         }
     }
 
@@ -134,13 +134,13 @@ public final class StoreSession implements AutoCloseable {
     }
 
     /**
-     * Returns a new future that completes, on a virtual thread, when the session has ended. It is cancelled if {@link
+     * Returns a new future that completes, on a thread of its own, when the session has ended. It is cancelled if {@link
      * #close} has ended it.
      */
     public CompletableFuture<Void> whenEnded() {
         final CompletableFuture<Void> ended = new CompletableFuture<>();
         cause.thenApplyAsync(
-                reason -> reason.equals(closed) ? ended.cancel(false) : ended.complete(null), Store.CALLBACKS);
+                reason -> reason.equals(closed) ? ended.cancel(false) : ended.complete(null), Store.LOSS_CALLBACKS);
         return ended;
     }
 

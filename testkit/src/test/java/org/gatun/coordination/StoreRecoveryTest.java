@@ -98,9 +98,26 @@ class StoreRecoveryTest extends StoreFixture {
         } else {
             fresh.admin().recover();
         }
-        assertTrue(fresh.lock("l").acquire().fencingToken() > held.fencingToken());
+        final CompletableFuture<LockGrant> next = inBackground(fresh.lock("l")::acquire);
+        awaitRequests(fresh, 1);
+        assertTrue(fresh.lock("l").holder().isEmpty() || System.nanoTime() - startNs >= lease.toNanos());
+        assertTrue(await(next).fencingToken() > held.fencingToken());
         assertFalse(held.isHeld());
         assertTrue(System.nanoTime() - startNs >= lease.toNanos());
+    }
+
+    @Test
+    void shouldRefuseABackupThatExceedsTheQuota() throws Exception {
+        final Store store = openAll()[1];
+        store.writeAll(IntStream.range(0, 100)
+                .mapToObj(i -> Write.put("k/" + i, bytes("x")))
+                .toList());
+        store.admin().backup(directory.resolve("backup"));
+        quotaBytes = store.admin().usage().bytes() - 1;
+        loseDirectories(ALL);
+        assertMessage(
+                "quota of " + quotaBytes,
+                assertError(CsError.FAILED_OPERATION, () -> open(1).admin().restore(directory.resolve("backup"))));
     }
 
     @Test
