@@ -1,5 +1,6 @@
 package org.gatun.coordination;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -28,14 +29,18 @@ final class CallExecutor {
     /** How long to wait for another write, which notifies the other replicas of a commit as well as a read does. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /** Limits the writes that a renewal cannot overtake. The write that exceeds it is still submitted. */
+    private static final long WRITE_WINDOW_BYTES = 256 * 1024;
+
     private final StoreMachine machine;
     private final Replica replica;
     /** The queries for the next linearizable read, which they all share, in order. Guarded by itself. */
     private final Map<CompletableFuture<Reply>, Call> queries = new LinkedHashMap<>();
-    /** The commands for which the replica has had no capacity yet, in order. Guarded by itself. */
+    /** The commands that are not submitted yet, in order. Guarded by itself. */
     private final SequencedMap<CompletableFuture<Reply>, Call> backlog = new LinkedHashMap<>();
 
     private final AtomicInteger commandsInFlight = new AtomicInteger();
+    private final AtomicLong bytesInFlight = new AtomicLong();
     private final Thread reader;
 
     /** Whether a read is due even without a query. It notifies the other replicas of a commit before their next tick. */
@@ -84,12 +89,17 @@ final class CallExecutor {
         futures.forEach(future -> future.cancel(false));
     }
 
-    /** Submits commands until the replica is full. Each completion and each tick call this again. */
+    /** Submits commands until the window or the replica is full. Each completion and each tick call this again. */
     void submitBacklog() {
         synchronized (backlog) {
             while (!backlog.isEmpty()) {
+final Call call = backlog.firstEntry().getValue();
+final long bytes = call.request().windowBytes();
+if (bytes > 0 && bytesInFlight.get() >= WRITE_WINDOW_BYTES) {
+return;
+}
                 final CompletableFuture<byte[]> command =
-                        replica.submitAsync(Wire.encode(backlog.firstEntry().getValue(), Call::write), Duration.ZERO);
+                        replica.submitAsync(Wire.encode(call, Call::write), Duration.ZERO);
                 if (command.isCompletedExceptionally()
                         && command.exceptionNow() instanceof final GatunException e
                         && (e.error() == CsError.TIMEOUT || e.error() == CsError.TRY_AGAIN)) {
@@ -97,7 +107,11 @@ final class CallExecutor {
                 }
                 final CompletableFuture<Reply> future = backlog.pollFirstEntry().getKey();
                 commandsInFlight.incrementAndGet();
-                command.whenComplete((result, failure) -> onApplied(future, result, failure));
+                bytesInFlight.addAndGet(bytes);
+command.whenComplete((result, failure) -> {
+bytesInFlight.addAndGet(-bytes);
+onApplied(future, result, failure);
+});
             }
         }
     }

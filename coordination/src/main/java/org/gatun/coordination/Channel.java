@@ -48,6 +48,7 @@ final class Channel {
     private long received;
     private long reported;
     private boolean isRetryDue;
+    private boolean isKeepaliveDue;
     private boolean isClosed;
 
     Channel(final Mailbox mailbox, final Scheduler scheduler, final Owner owner, final Member peer, final long id) {
@@ -68,7 +69,7 @@ final class Channel {
             }
             final int end =
                     hasCredit ? Math.min(outgoing.length, offset + Mailbox.MAX_MESSAGE_BYTES - HEADER_BYTES) : offset;
-            if (end == offset && received - reported < WINDOW_BYTES / 2) {
+            if (end == offset && !isKeepaliveDue && received - reported < WINDOW_BYTES / 2) {
                 return;
             }
             final byte[] part = Arrays.copyOfRange(outgoing, offset, end);
@@ -76,11 +77,18 @@ final class Channel {
                 sent += costOf(part);
                 offset = end;
                 reported = received;
+isKeepaliveDue = false;
             } else {
                 isRetryDue = true;
                 scheduler.runAfter(RETRY_NS, this::retry);
             }
         }
+    }
+
+    /** Sends a frame even if it is empty. */
+    void keepAlive() {
+        isKeepaliveDue = true;
+        flush();
     }
 
     private static int costOf(final byte[] part) {

@@ -1,5 +1,7 @@
 package org.gatun.coordination;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +21,8 @@ final class ClientConnection implements Channel.Owner {
 
     private final Channel channel;
     private final Map<Long, CompletableFuture<Reply>> calls = new HashMap<>();
+    /** The numbers of the calls that only wait for the replicas. */
+    private final Set<Long> promptCalls = new HashSet<>();
     /** They share their entries with the state, and are encoded only when they are sent. */
     private final SequencedMap<Long, Response> responses = new LinkedHashMap<>();
 
@@ -38,13 +42,17 @@ final class ClientConnection implements Channel.Owner {
     }
 
     /** Registers a call, and returns false if the client has too many. */
-    synchronized boolean add(final long number, final CompletableFuture<Reply> reply) {
-        calls.put(number, reply);
+    synchronized boolean add(final Call call, final CompletableFuture<Reply> reply) {
+calls.put(call.number(), reply);
+if (call.request().isPrompt()) {
+promptCalls.add(call.number());
+}
         return calls.size() + responses.size() <= MAX_CALLS;
     }
 
     /** Sends a response, unless its call was withdrawn. Only an urgent one overtakes others. */
     synchronized void respond(final Response response, final boolean isUrgent) {
+promptCalls.remove(response.number());
         if (calls.remove(response.number()) != null) {
             if (isUrgent) {
                 responses.putFirst(response.number(), response);
@@ -53,6 +61,14 @@ final class ClientConnection implements Channel.Owner {
             }
             channel.flush();
         }
+    }
+
+    synchronized boolean owesReply() {
+        return !promptCalls.isEmpty();
+    }
+
+    synchronized void keepAlive() {
+        channel.keepAlive();
     }
 
     @Override
@@ -65,6 +81,7 @@ final class ClientConnection implements Channel.Owner {
     /** Forgets a call, and returns its future unless it has completed. */
     synchronized List<CompletableFuture<Reply>> withdraw(final long number) {
         responses.remove(number);
+promptCalls.remove(number);
         return Stream.ofNullable(calls.remove(number)).toList();
     }
 

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class PendingCalls {
     /** Limits what a server holds for one client. The write that exceeds it is still sent. */
     private static final long WRITE_WINDOW_BYTES = 1024 * 1024;
-    /** What a write counts besides its key and value. This also limits a client's share of the {@link ReplyCache}. */
-    private static final long WRITE_OVERHEAD_BYTES = 512;
 
     /** A call, and its successful reply. Dependent actions must not block. Completing it withdraws the call. */
     static final class Pending extends CompletableFuture<Reply> {
@@ -34,17 +32,6 @@ final class PendingCalls {
             this.number = number;
             this.request = request;
         }
-
-        /** Returns whether a working server responds at once. */
-        boolean isPrompt() {
-            return request.kind() != Kind.WAIT && request.kind() != Kind.ADMIN;
-        }
-
-        private long windowBytes() {
-            return request.kind() == Kind.WRITE
-                    ? WRITE_OVERHEAD_BYTES + request.key().length() + request.value().length
-                    : 0;
-        }
     }
 
     private final NavigableMap<Long, Pending> calls = new TreeMap<>();
@@ -58,7 +45,7 @@ final class PendingCalls {
     Pending add(final Request request) {
         final Pending call = new Pending(++lastNumber, request);
         calls.put(call.number, call);
-        if (call.isPrompt()) {
+        if (call.request.isPrompt()) {
             promptCalls.add(call.number);
         }
         if (request.kind() == Kind.WRITE) {
@@ -81,12 +68,12 @@ final class PendingCalls {
     Call poll(final long client, final Position seen) {
         if (unsent.isEmpty()
                 || sentBytes >= WRITE_WINDOW_BYTES
-                        && unsent.firstEntry().getValue().windowBytes() > 0) {
+                        && unsent.firstEntry().getValue().request.windowBytes() > 0) {
             return null;
         }
         final Pending call = unsent.pollFirstEntry().getValue();
         call.wasSent = true;
-        sentBytes += call.windowBytes();
+        sentBytes += call.request.windowBytes();
         call.seen = call.seen.state() == 0 ? seen : call.seen;
         return new Call(client, call.number, writes.isEmpty() ? 0 : writes.first(), call.seen, call.request);
     }
@@ -118,7 +105,7 @@ final class PendingCalls {
         if (call != null) {
             writes.remove(number);
             promptCalls.remove(number);
-            sentBytes -= unsent.remove(number) == null ? call.windowBytes() : 0;
+            sentBytes -= unsent.remove(number) == null ? call.request.windowBytes() : 0;
         }
         return call;
     }

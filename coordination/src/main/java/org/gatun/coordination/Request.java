@@ -19,6 +19,8 @@ record Request(Op op, String key, long argument, String session, byte[] value, S
     static final long ANY = -1;
     static final Request PING = new Request(Op.PING, "", 0);
 
+    private static final long WRITE_OVERHEAD_BYTES = 512;
+
     /** How an operation is executed. */
     enum Kind {
         /** A command that takes effect at most once, in the order of its client's writes. */
@@ -116,6 +118,16 @@ record Request(Op op, String key, long argument, String session, byte[] value, S
 
     Kind kind() {
         return op.kind;
+    }
+
+    /** Returns whether a working server responds at once. */
+    boolean isPrompt() {
+        return kind() != Kind.WAIT && kind() != Kind.ADMIN;
+    }
+
+    /** Returns what this request counts in a window of writes. Its overhead also limits the number of cached replies. */
+    long windowBytes() {
+        return kind() == Kind.WRITE ? WRITE_OVERHEAD_BYTES + key.length() + value.length : 0;
     }
 
     Request guardedBy(final String required) {

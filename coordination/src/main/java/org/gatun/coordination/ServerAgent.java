@@ -36,6 +36,7 @@ final class ServerAgent implements Mailbox.Listener {
     /** How often the ring's timeouts are read, which a reload can change. */
     private static final long TIMEOUTS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final int KEEPALIVES_PER_STALL_BOUND = 4;
     private static final long FULL_WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(10);
 
     /** What has stopped this server, unless that was its replica. */
@@ -49,8 +50,8 @@ final class ServerAgent implements Mailbox.Listener {
     private final CallExecutor executor;
     private final AdminExecutor admin;
     private final Scheduler scheduler = new Scheduler("gatun-store-server", this::fail);
-    /** Confined to the mailbox's thread. */
-    private final Map<Member, ClientConnection> connections = new HashMap<>();
+    /** Modified only by the mailbox's thread. */
+private final Map<Member, ClientConnection> connections = new ConcurrentHashMap<>();
     /** The read that precedes the offer to each client that has probed. */
     private final Map<Member, CompletableFuture<Reply>> probes = new ConcurrentHashMap<>();
     /** The keys of this server's own commands that have no result yet. */
@@ -87,7 +88,21 @@ final class ServerAgent implements Mailbox.Listener {
         mailbox = opened;
         scheduler.repeat(Scheduler.TICK_NS, this::onTick);
         scheduler.repeat(TIMEOUTS_INTERVAL_NS, this::readTimeouts);
-    }
+final Duration interval = options.replica.stallBound().dividedBy(KEEPALIVES_PER_STALL_BOUND);
+scheduler.repeat(interval.toNanos(), () -> keepAlive(interval));
+}
+
+/** Shows the waiting clients that this server works. Otherwise they would repeat their calls on a network that is already slow. */
+private void keepAlive(final Duration timeout) {
+final List<ClientConnection> waiting = connections.values().stream().filter(ClientConnection::owesReply).toList();
+try {
+if (!waiting.isEmpty() && replica.status().phase() == Phase.READY && replica.readLocal(() -> true, timeout)) {
+waiting.forEach(ClientConnection::keepAlive);
+}
+} catch (final GatunException e) {
+// The state machine is busy or has stopped, so the clients should use another server.
+}
+}
 
     private void readTimeouts() {
         try {
@@ -207,7 +222,7 @@ final class ServerAgent implements Mailbox.Listener {
     private void serve(final ClientConnection connection, final Call call) {
         final Request request = call.request();
         final CompletableFuture<Reply> future = new CompletableFuture<>();
-        final boolean hasCapacity = connection.add(call.number(), future);
+        final boolean hasCapacity = connection.add(call, future);
         future.thenAccept(reply -> {
             final Position position = request.kind() == Kind.ADMIN ? Position.UNKNOWN : positionOf(reply);
             connection.respond(new Response(call.number(), position, explain(reply)), request.kind() == Kind.URGENT);

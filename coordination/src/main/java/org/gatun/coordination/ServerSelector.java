@@ -1,5 +1,6 @@
 package org.gatun.coordination;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,11 +23,14 @@ import org.jspecify.annotations.Nullable;
  *  on another node                the server of its own node
  * </pre>
  *
- * A long call on a slow network looks like silence. The time therefore doubles with each change, until the
- * oldest call completes.
+ * A server that waits for a slow network sends keepalives, which count for half a lease. Those of another node may be late too.
+ * Both times therefore double with each change, until the oldest call completes.
  */
 final class ServerSelector {
     private static final int MAX_BACKOFF = 32;
+
+    /** Stands for the lease until a server has reported one. */
+    private static final Duration FIRST_CONTACT = Duration.ofSeconds(10);
 
     private final Mailbox mailbox;
     /** The known servers, each with its last report. */
@@ -37,6 +41,8 @@ final class ServerSelector {
     private int backoff = 1;
     private boolean isReplyDue;
     private long silentSinceNs;
+    private long lastFrameNs = System.nanoTime();
+    private long leaseNs = FIRST_CONTACT.toNanos();
     private long probedNs = System.nanoTime();
 
     ServerSelector(final Mailbox mailbox) {
@@ -64,13 +70,22 @@ final class ServerSelector {
         backoff = completesOldest || !isMoreDue ? 1 : backoff;
     }
 
-    /** Returns for how long the client has waited for a sign of life from any server. */
-    long silenceNs() {
+    /** Records any frame from the current server. */
+    void onFrame() {
+        lastFrameNs = System.nanoTime();
+    }
+
+    /** Returns whether no server has responded for a lease, which is longer than the ring stalls when a host dies. */
+    boolean isCutOff() {
+        return silenceNs() >= leaseNs;
+    }
+
+    private long silenceNs() {
         return isReplyDue ? System.nanoTime() - silentSinceNs : 0;
     }
 
     private boolean isSilent() {
-        return silenceNs() >= backoff * stallBoundNs;
+        return silenceNs() >= backoff * stallBoundNs && (System.nanoTime() - lastFrameNs >= backoff * stallBoundNs || silenceNs() >= backoff * leaseNs / 2);
     }
 
     private boolean isWanted(final Member server) {
@@ -89,6 +104,7 @@ final class ServerSelector {
 
     void onReport(final Member server, final StoreAdmin.Server report) {
         servers.replace(server, Optional.of(report));
+leaseNs = report.lease().toNanos();
     }
 
     /** Returns whether the sender of an offer has become the current server. */

@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
 final class StoreClient implements Mailbox.Listener, Channel.Owner {
     /** How often a client without calls refreshes its position, which the {@link ReplyCache} needs. */
     private static final long IDLE_PING_NS = TimeUnit.MINUTES.toNanos(1);
-    /** Replaces the lease as the limit of silence until a server has reported one. */
-    private static final long FIRST_CONTACT_NS = TimeUnit.SECONDS.toNanos(10);
     /** The stall bounds for which closing waits. That allows for one change of the server. */
     private static final int CLOSE_STALL_BOUNDS = 2;
 
@@ -59,7 +57,6 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
     private @Nullable Pending ping;
     private long pingedNs = System.nanoTime();
     private long lastChannelId;
-    private long maxSilenceNs = FIRST_CONTACT_NS;
     private boolean isCutOff;
     private Position seen = Position.UNKNOWN;
 
@@ -105,7 +102,7 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
         });
         if (closeReason != null && request.op() != Op.RELEASE) {
             call.completeExceptionally(closeReason);
-        } else if (call.isPrompt()) {
+        } else if (call.request.isPrompt()) {
             selector().expectReply();
         }
         flush();
@@ -187,7 +184,7 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
             ping();
         }
         final boolean wasCutOff = isCutOff;
-        isCutOff = selector().silenceNs() >= maxSilenceNs;
+        isCutOff = selector().isCutOff();
         if (isCutOff != wasCutOff) {
             Store.log(
                     isCutOff ? Level.WARNING : Level.INFO,
@@ -204,9 +201,8 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
         }
     }
 
-    /** Returns whether no server has responded for a lease, which is longer than the ring stalls when a host dies. */
     synchronized boolean isCutOff() {
-        return isCutOff && selector().silenceNs() >= maxSilenceNs;
+        return isCutOff && selector().isCutOff();
     }
 
     synchronized String describeDelay() {
@@ -219,10 +215,7 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
         synchronized (this) {
             switch (Message.decode(bytes)) {
                 case Message.Announce _ -> selector().onAnnounce(from);
-                case Message.Report(StoreAdmin.Server report) -> {
-                    selector().onReport(from, report);
-                    maxSilenceNs = report.lease().toNanos();
-                }
+                case Message.Report(StoreAdmin.Server report) -> selector().onReport(from, report);
                 case Message.Offer offer -> {
                     if (observe(offer.position(), completions)) {
                         onOffer(from, offer);
@@ -274,6 +267,7 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
         if (response != null && observe(response.position(), completions)) {
             addCompletions(calls.onResponse(response), response.reply(), completions);
         }
+selector().onFrame();
         if (frame.bytes().length > 0) {
             selector().onData(calls.hasPromptCalls(), completesOldest);
         }

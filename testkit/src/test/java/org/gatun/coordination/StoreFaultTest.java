@@ -1,5 +1,6 @@
 package org.gatun.coordination;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -165,6 +166,31 @@ class StoreFaultTest extends StoreFixture {
         final LossyClient client = new LossyClient(this, 1);
         cluster.await(() -> client.findServer() == 1);
         whileSilent(1, () -> client.store.admin().changeVoters(Set.of(2, 3)));
+    }
+
+    @Test
+    void shouldKeepItsServerAndLetARenewalOvertakeWhileCommitsAreSlow() throws Exception {
+        create();
+        final LossyClient client = new LossyClient(this, 1);
+        cluster.await(() -> client.findServer() == 1);
+        final StoreSession session = client.store.openSession();
+        final AtomicInteger keepalives = new AtomicInteger();
+        client.isDropped = message -> {
+            keepalives.addAndGet(message instanceof final Message.Frame frame && frame.bytes().length == 0 ? 1 : 0);
+            return false;
+        };
+        ALL.forEach(cluster::hangDisk);
+        final List<String> order = new CopyOnWriteArrayList<>();
+        for (final String key : List.of("first", "second")) {
+            client.store.client.call(Write.put(key, new byte[300_000]).request).thenRun(() -> order.add(key));
+        }
+        // At most five of these frames are credit.
+        cluster.await(() -> keepalives.get() > 6);
+        client.store.client.call(new Request(Op.RENEW, session.key, 0)).thenRun(() -> order.add("renewal"));
+        cluster.await(() -> keepalives.get() > 9);
+        ALL.forEach(cluster::repairDisk);
+        cluster.await(() -> order.size() == 3);
+        assertEquals(List.of("first", "renewal", "second"), order);
     }
 
     @Test
