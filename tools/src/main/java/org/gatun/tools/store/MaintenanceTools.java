@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.gatun.GatunException;
 import org.gatun.coordination.Store;
+import org.gatun.ipc.api.CsError;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.cli.ToolOutput;
@@ -139,14 +141,25 @@ final class MaintenanceTools {
                     text -> voters.add((int) number(text, 1, MAX_NODE_ID, name() + ": not a node id: " + text)));
         }
 
+        private void change(final Store store) {
+            try {
+                store.admin().changeVoters(voters);
+            } catch (final GatunException e) {
+                if (e.error() != CsError.TIMEOUT) {
+                    throw e;
+                }
+                throw failure(EXIT_TIMEOUT, "timed out: each new voter needs a server that has caught up");
+            }
+        }
+
         @Override
         void call(final Store store) throws InterruptedException {
+            // Fails with the cause if the store is unavailable, in which case the reports may be outdated.
+            store.admin().usage();
             if (voters.isEmpty()) {
-                // Fails with the cause if the store is unavailable, in which case the reports may be outdated.
-                store.admin().usage();
                 voters.addAll(StoreStatusTool.voters(store.admin().servers()));
             } else {
-                store.admin().changeVoters(voters);
+                change(store);
             }
             print(
                     new Json().put("voters", voters),
