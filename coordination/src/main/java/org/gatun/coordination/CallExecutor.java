@@ -1,6 +1,5 @@
 package org.gatun.coordination;
 
-import java.util.concurrent.atomic.AtomicLong;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -10,6 +9,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.gatun.GatunException;
@@ -93,11 +93,11 @@ final class CallExecutor {
     void submitBacklog() {
         synchronized (backlog) {
             while (!backlog.isEmpty()) {
-final Call call = backlog.firstEntry().getValue();
-final long bytes = call.request().windowBytes();
-if (bytes > 0 && bytesInFlight.get() >= WRITE_WINDOW_BYTES) {
-return;
-}
+                final Call call = backlog.firstEntry().getValue();
+                final long bytes = call.request().windowBytes();
+                if (bytes > 0 && bytesInFlight.get() >= WRITE_WINDOW_BYTES) {
+                    return;
+                }
                 final CompletableFuture<byte[]> command =
                         replica.submitAsync(Wire.encode(call, Call::write), Duration.ZERO);
                 if (command.isCompletedExceptionally()
@@ -108,10 +108,10 @@ return;
                 final CompletableFuture<Reply> future = backlog.pollFirstEntry().getKey();
                 commandsInFlight.incrementAndGet();
                 bytesInFlight.addAndGet(bytes);
-command.whenComplete((result, failure) -> {
-bytesInFlight.addAndGet(-bytes);
-onApplied(future, result, failure);
-});
+                command.whenComplete((result, failure) -> {
+                    bytesInFlight.addAndGet(-bytes);
+                    onApplied(future, result, failure);
+                });
             }
         }
     }

@@ -77,7 +77,8 @@ public final class Candidacy implements AutoCloseable {
     }
 
     /**
-     * Leaves the election. A running job is interrupted, and the leadership passes on when it has stopped. Waits up to ten
+     * Leaves the election. A running job is interrupted, and finds {@link LockGrant#isHeld} false. It can still use {@link
+     * Store#whileHeld}, because the leadership passes on only when it has stopped. Waits up to ten
      * seconds for that, unless the caller is the job or is interrupted. Idempotent.
      */
     @Override

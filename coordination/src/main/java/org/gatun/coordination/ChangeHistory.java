@@ -60,6 +60,6 @@ final class ChangeHistory {
         return Reply.failure(
                 Status.REVISION_UNAVAILABLE,
                 "revision " + revision + " is not among those of the store's history, from " + compacted + " to "
-                        + revision());
+                        + revision() + ". List the keys again");
     }
 }

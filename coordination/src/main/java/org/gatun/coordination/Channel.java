@@ -77,7 +77,7 @@ final class Channel {
                 sent += costOf(part);
                 offset = end;
                 reported = received;
-isKeepaliveDue = false;
+                isKeepaliveDue = false;
             } else {
                 isRetryDue = true;
                 scheduler.runAfter(RETRY_NS, this::retry);

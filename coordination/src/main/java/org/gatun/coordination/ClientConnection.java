@@ -1,12 +1,12 @@
 package org.gatun.coordination;
 
-import java.util.HashSet;
-import java.util.Set;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.gatun.Member;
@@ -43,16 +43,16 @@ final class ClientConnection implements Channel.Owner {
 
     /** Registers a call, and returns false if the client has too many. */
     synchronized boolean add(final Call call, final CompletableFuture<Reply> reply) {
-calls.put(call.number(), reply);
-if (call.request().isPrompt()) {
-promptCalls.add(call.number());
-}
+        calls.put(call.number(), reply);
+        if (call.request().isPrompt()) {
+            promptCalls.add(call.number());
+        }
         return calls.size() + responses.size() <= MAX_CALLS;
     }
 
     /** Sends a response, unless its call was withdrawn. Only an urgent one overtakes others. */
     synchronized void respond(final Response response, final boolean isUrgent) {
-promptCalls.remove(response.number());
+        promptCalls.remove(response.number());
         if (calls.remove(response.number()) != null) {
             if (isUrgent) {
                 responses.putFirst(response.number(), response);
@@ -81,7 +81,7 @@ promptCalls.remove(response.number());
     /** Forgets a call, and returns its future unless it has completed. */
     synchronized List<CompletableFuture<Reply>> withdraw(final long number) {
         responses.remove(number);
-promptCalls.remove(number);
+        promptCalls.remove(number);
         return Stream.ofNullable(calls.remove(number)).toList();
     }
 

@@ -107,15 +107,16 @@ public final class LeaderElection {
         // The grant must outlive the job, even after an interrupt.
         while (thread.isAlive()) {
             try {
-                final boolean isLost = grant.released.isDone();
-                if (!thread.join(INTERRUPT_INTERVAL) && isLost) {
+                final boolean mustStop = isInterrupted || grant.released.isDone();
+                if (!thread.join(INTERRUPT_INTERVAL) && mustStop) {
                     thread.interrupt();
                     if (repeats++ == 0) {
-                        Store.LOG.log(Level.WARNING, "a job has lost its leadership, but ignores its interrupt");
+                        Store.LOG.log(Level.WARNING, "a job must give up its leadership, but ignores its interrupt");
                     }
                 }
             } catch (final InterruptedException e) {
                 isInterrupted = true;
+                grant.isResigning = true;
                 thread.interrupt();
             }
         }

@@ -17,6 +17,9 @@ public final class LockGrant implements AutoCloseable {
     /** The key in the lock's queue. */
     final String key;
 
+    /** Whether its job has been asked to stop. The store keeps the lock until it has. */
+    volatile boolean isResigning;
+
     private final Store store;
     private final StoreSession session;
     private final long fencingToken;
@@ -53,7 +56,7 @@ public final class LockGrant implements AutoCloseable {
      * provided that {@link System#nanoTime} keeps counting in both. It may not while a host or a virtual machine is suspended.
      */
     public boolean isHeld() {
-        return !released.isDone() && session.isOpen();
+        return !isResigning && !released.isDone() && session.isOpen();
     }
 
     /**

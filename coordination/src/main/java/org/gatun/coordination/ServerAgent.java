@@ -4,7 +4,6 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,7 +50,7 @@ final class ServerAgent implements Mailbox.Listener {
     private final AdminExecutor admin;
     private final Scheduler scheduler = new Scheduler("gatun-store-server", this::fail);
     /** Modified only by the mailbox's thread. */
-private final Map<Member, ClientConnection> connections = new ConcurrentHashMap<>();
+    private final Map<Member, ClientConnection> connections = new ConcurrentHashMap<>();
     /** The read that precedes the offer to each client that has probed. */
     private final Map<Member, CompletableFuture<Reply>> probes = new ConcurrentHashMap<>();
     /** The keys of this server's own commands that have no result yet. */
@@ -88,21 +87,25 @@ private final Map<Member, ClientConnection> connections = new ConcurrentHashMap<
         mailbox = opened;
         scheduler.repeat(Scheduler.TICK_NS, this::onTick);
         scheduler.repeat(TIMEOUTS_INTERVAL_NS, this::readTimeouts);
-final Duration interval = options.replica.stallBound().dividedBy(KEEPALIVES_PER_STALL_BOUND);
-scheduler.repeat(interval.toNanos(), () -> keepAlive(interval));
-}
+        final Duration interval = options.replica.stallBound().dividedBy(KEEPALIVES_PER_STALL_BOUND);
+        scheduler.repeat(interval.toNanos(), () -> keepAlive(interval));
+    }
 
-/** Shows the waiting clients that this server works. Otherwise they would repeat their calls on a network that is already slow. */
-private void keepAlive(final Duration timeout) {
-final List<ClientConnection> waiting = connections.values().stream().filter(ClientConnection::owesReply).toList();
-try {
-if (!waiting.isEmpty() && replica.status().phase() == Phase.READY && replica.readLocal(() -> true, timeout)) {
-waiting.forEach(ClientConnection::keepAlive);
-}
-} catch (final GatunException e) {
-// The state machine is busy or has stopped, so the clients should use another server.
-}
-}
+    /** Shows the waiting clients that this server works. Otherwise they would repeat their calls on a network that is already slow. */
+    private void keepAlive(final Duration timeout) {
+        final List<ClientConnection> waiting = connections.values().stream()
+                .filter(ClientConnection::owesReply)
+                .toList();
+        try {
+            if (!waiting.isEmpty()
+                    && replica.status().phase() == Phase.READY
+                    && replica.readLocal(() -> true, timeout)) {
+                waiting.forEach(ClientConnection::keepAlive);
+            }
+        } catch (final GatunException e) {
+            // The state machine is busy or has stopped, so the clients should use another server.
+        }
+    }
 
     private void readTimeouts() {
         try {

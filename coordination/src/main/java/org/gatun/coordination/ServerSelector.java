@@ -85,7 +85,8 @@ final class ServerSelector {
     }
 
     private boolean isSilent() {
-        return silenceNs() >= backoff * stallBoundNs && (System.nanoTime() - lastFrameNs >= backoff * stallBoundNs || silenceNs() >= backoff * leaseNs / 2);
+        return silenceNs() >= backoff * stallBoundNs
+                && (System.nanoTime() - lastFrameNs >= backoff * stallBoundNs || silenceNs() >= backoff * leaseNs / 2);
     }
 
     private boolean isWanted(final Member server) {
@@ -104,7 +105,7 @@ final class ServerSelector {
 
     void onReport(final Member server, final StoreAdmin.Server report) {
         servers.replace(server, Optional.of(report));
-leaseNs = report.lease().toNanos();
+        leaseNs = report.lease().toNanos();
     }
 
     /** Returns whether the sender of an offer has become the current server. */

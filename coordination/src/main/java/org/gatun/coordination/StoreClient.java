@@ -267,7 +267,7 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
         if (response != null && observe(response.position(), completions)) {
             addCompletions(calls.onResponse(response), response.reply(), completions);
         }
-selector().onFrame();
+        selector().onFrame();
         if (frame.bytes().length > 0) {
             selector().onData(calls.hasPromptCalls(), completesOldest);
         }

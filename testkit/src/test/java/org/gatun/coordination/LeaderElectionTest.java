@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -16,12 +17,26 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderElectionTest extends StoreFixture {
+    @Test
+    void shouldResignAtCloseAlthoughTheJobIgnoresInterrupts() {
+        final LeaderElection election = openAll()[1].election("e");
+        final Candidacy candidacy = election.start(grant -> {
+            while (grant.isHeld()) {
+                LockSupport.parkNanos(1_000_000);
+            }
+        });
+        cluster.await(candidacy::isLeader);
+        candidacy.close();
+        assertEquals(Optional.empty(), election.leader());
+    }
+
     @Test
     void shouldInterruptTheJobOfADeposedLeaderAndLetItCampaignAgain() throws Exception {
         lease = SHORT_LEASE;
@@ -120,6 +135,8 @@ class LeaderElectionTest extends StoreFixture {
             candidates.add(stores[node].election("e").start(grant -> {
                 events.add("started " + node);
                 assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+                // The store keeps the lock for a last write.
+                stores[node].whileHeld(grant).put("checkpoint", bytes(""));
                 events.add("stopped " + node + ", held=" + grant.isHeld());
             }));
             awaitRequests(stores[1], node);
@@ -130,7 +147,7 @@ class LeaderElectionTest extends StoreFixture {
                 candidates.stream().map(Candidacy::isLeader).toList());
         candidates.get(1).close();
         candidates.get(0).close();
-        assertEquals("stopped 1, held=true", events.poll());
+        assertEquals("stopped 1, held=false", events.poll());
         assertEquals("started 3", events.take());
         assertEquals(
                 List.of(false, false, true),
