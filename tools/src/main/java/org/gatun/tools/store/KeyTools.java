@@ -13,7 +13,6 @@ import org.gatun.coordination.Write;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.text.Json;
-import org.gatun.tools.text.TerminalText;
 import picocli.CommandLine.Command;
 
 /** The tools that read and write keys. */
@@ -179,7 +178,9 @@ final class KeyTools {
             output().print(isJson ? "{\"revision\":" + listing.revision() + ",\"entries\":[" : "");
             String separator = "\n";
             for (final Entry entry : listing) {
-                output().print(isJson ? separator + json(entry, hasValues) : line(entry));
+                final byte[] bytes =
+                        (isJson ? separator + json(entry, hasValues) : line(entry)).getBytes(StandardCharsets.UTF_8);
+                output().print(bytes, bytes.length);
                 separator = ",\n";
                 checkOutput();
             }
@@ -188,9 +189,13 @@ final class KeyTools {
 
         private String line(final Entry entry) {
             final String value = hasValues
-                    ? "\t" + text(entry.value()).map(TerminalText::printable).orElse("(binary)")
+                    ? "\t" + text(entry.value()).map(ListKeys::withoutControls).orElse("(binary)")
                     : "";
-            return TerminalText.printable(entry.key()) + value + "\n";
+            return withoutControls(entry.key()) + value + "\n";
+        }
+
+        private static String withoutControls(final String text) {
+            return text.replaceAll("\\p{Cc}", "?");
         }
     }
 }

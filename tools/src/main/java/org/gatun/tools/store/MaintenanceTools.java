@@ -78,7 +78,9 @@ final class MaintenanceTools {
         @Override
         void call(final Store store) {
             // The backup is renamed to the file, which would replace /dev/null or the link /dev/stdout.
-            if (Files.isSymbolicLink(file) || (Files.exists(file) && !Files.isRegularFile(file))) {
+            if (file.toString().equals("-")
+                    || Files.isSymbolicLink(file)
+                    || (Files.exists(file) && !Files.isRegularFile(file))) {
                 throw failure(1, "cannot replace " + file + ": not a regular file");
             }
             try {

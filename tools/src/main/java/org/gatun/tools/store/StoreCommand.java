@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
             "0:Success.",
             "1:Failure.",
             "2:The command line is invalid.",
-            "3:The key or session does not exist, the condition is false, or the store is degraded.",
+            "3:The key or session does not exist, the condition is false, or the store is degraded or full.",
             "4:Timeout. A change may still take effect."
         })
 public final class StoreCommand {

@@ -22,10 +22,11 @@ import picocli.CommandLine.Command;
 @Command(
         description = {
             "Shows the health, the size and the servers of a store.",
-            "The exit status is 0 if all voters are ready, 3 if the store works without some, and 1 if it is unavailable."
+            "The exit status is 0 if all voters are ready, 3 if the store works without some or is 95 percent full, and 1 if it is unavailable."
         })
 final class StoreStatusTool extends ClientTool {
     private static final double MIB = 1024 * 1024;
+    private static final double FULL_FRACTION = 0.95;
 
     /** A node that votes or has a server; the report is empty if none has responded. */
     private record Node(int id, boolean isVoter, Optional<StoreAdmin.Server> report) {
@@ -112,8 +113,9 @@ final class StoreStatusTool extends ClientTool {
         final Collection<Node> nodes = nodes(store.admin().servers());
         final boolean isHealthy =
                 nodes.stream().anyMatch(Node::isVoter) && nodes.stream().noneMatch(Node::isMissed);
+        final boolean isFull = usage.bytes() >= FULL_FRACTION * usage.quotaBytes();
         report(
-                isHealthy ? "healthy" : "degraded",
+                !isHealthy ? "degraded" : isFull ? "full" : "healthy",
                 new Json()
                         .put("revision", usage.revision())
                         .put("bytes", usage.bytes())
@@ -125,7 +127,7 @@ final class StoreStatusTool extends ClientTool {
                         usage.quotaBytes() / MIB,
                         usage.revision()),
                 nodes);
-        if (!isHealthy) {
+        if (!isHealthy || isFull) {
             throw ToolFailure.silent(EXIT_NEGATIVE);
         }
     }
