@@ -46,7 +46,7 @@ public final class DistributedMap<V> {
     }
 
     /**
-     * Replaces the value of a key atomically. An empty value stands for an absent key.
+     * Replaces the value of a key atomically. An empty value stands for an absent key. A key that a session owns keeps its owner.
      *
      * @param update computes the new value from the current one. It is called again after a concurrent change, so it
      *     should have no side effects
@@ -56,7 +56,9 @@ public final class DistributedMap<V> {
         while (true) {
             final Optional<Entry> current = store.get(prefix + key);
             final Optional<V> next = update.apply(current.map(this::decode));
-            final Write write = next.map(value -> putting(key, value)).orElseGet(() -> Write.delete(prefix + key));
+            final String owner = current.map(entry -> entry.session).orElse("");
+            final Write write =
+                    next.map(value -> putting(key, value).ownedBy(owner)).orElseGet(() -> Write.delete(prefix + key));
             if (current.isEmpty() && next.isEmpty()
                     || store.write(write.ifRevision(current.map(Entry::revision).orElse(0L))) != 0) {
                 return next;

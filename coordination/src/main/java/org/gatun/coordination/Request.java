@@ -10,13 +10,14 @@ import java.util.Set;
  * An operation on a store. {@link Op} says where a field has another meaning.
  *
  * @param key a key or a prefix
- * @param argument the revision that the key must have, 0 if it must be absent, or {@link #ANY}
+ * @param argument the revision that the key must have, 0 if it must be absent, {@link #PRESENT} or {@link #ANY}
  * @param session the key of the session that is to own the key, or the empty string
  * @param guard a key without which a write fails, or the empty string
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
 record Request(Op op, String key, long argument, String session, byte[] value, String guard) {
     static final long ANY = -1;
+    static final long PRESENT = -2;
     static final Request PING = new Request(Op.PING, "", 0);
 
     private static final long WRITE_OVERHEAD_BYTES = 512;
@@ -114,6 +115,11 @@ record Request(Op op, String key, long argument, String session, byte[] value, S
 
     Set<Integer> nodes() {
         return Wire.decode(ByteBuffer.wrap(value), Wire::readNodes);
+    }
+
+    /** Returns whether the condition of a write holds, given the revision of its key or 0. */
+    boolean accepts(final long revision) {
+        return argument == ANY || argument == revision || argument == PRESENT && revision != 0;
     }
 
     Kind kind() {

@@ -189,7 +189,7 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
             Store.log(
                     isCutOff ? Level.WARNING : Level.INFO,
                     name,
-                    isCutOff ? "calls are blocked: " + describeDelay() : "calls continue");
+                    isCutOff ? "calls are blocked: " + describeDelay() : "a server responds again");
         }
     }
 

@@ -155,11 +155,11 @@ final class StoreMachine implements StateMachine {
         final List<Entry> changes = new ArrayList<>();
         for (final Request write : writes) {
             final String key = write.key();
+            if (!write.accepts(keys.revisionOf(key))) {
+                return UNCHANGED;
+            }
             if (!write.session().isEmpty() && !leases.containsKey(write.session())) {
                 return NO_SESSION;
-            }
-            if (write.argument() != Request.ANY && write.argument() != keys.revisionOf(key)) {
-                return UNCHANGED;
             }
             if (write.op() != Op.DELETE) {
                 changes.add(new Entry(key, index, write.session(), write.value(), false));

@@ -44,7 +44,12 @@ public final class Write {
         if (revision < 0) {
             throw new IllegalArgumentException("negative revision: " + revision);
         }
-        return new Write(new Request(request.op(), request.key(), revision, request.session(), request.value()));
+        return new Write(request.withArgument(revision));
+    }
+
+    /** Makes this write take effect only if the key exists. This replaces any other condition. */
+    public Write ifPresent() {
+        return new Write(request.withArgument(Request.PRESENT));
     }
 
     /**
@@ -52,6 +57,10 @@ public final class Write {
      * has already removed the session, the write fails with {@link SessionEndedException}.
      */
     public Write ownedBy(final StoreSession session) {
-        return new Write(new Request(request.op(), request.key(), request.argument(), session.key, request.value()));
+        return ownedBy(session.key);
+    }
+
+    Write ownedBy(final String session) {
+        return new Write(new Request(request.op(), request.key(), request.argument(), session, request.value()));
     }
 }

@@ -23,6 +23,22 @@ import org.junit.jupiter.api.Test;
 
 class StoreTest extends StoreFixture {
     @Test
+    void shouldMoveAKeyOnceAndKeepItsOwnerAtAnUpdate() {
+        final Store store = openAll()[1];
+        final DistributedMap<String> jobs = store.map("jobs", Codec.utf8());
+        jobs.put("queued", "a");
+        try (StoreSession session = store.openSession()) {
+            final List<Write> claim = List.of(
+                    jobs.removing("queued").ifPresent(),
+                    jobs.putting("running", "a").ownedBy(session));
+            assertTrue(store.writeAll(claim) > 0);
+            assertEquals(0, store.writeAll(claim));
+            jobs.compute("running", job -> job.map("b"::concat));
+        }
+        cluster.await(() -> jobs.toMap().isEmpty());
+    }
+
+    @Test
     void shouldReadWriteAndCompare() throws Exception {
         final Store[] stores = openAll();
         final long first = stores[1].put("a/1", bytes("x"));

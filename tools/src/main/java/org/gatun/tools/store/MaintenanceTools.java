@@ -47,6 +47,7 @@ final class MaintenanceTools {
     @Command(
             description = {
                 "Continues a lost store from the most recent copy that a server has.",
+                "All voters must run a server, so replace hosts that are gone.",
                 "The last writes may be missing, so its clients fail and must be restarted. Does nothing if the store is intact."
             })
     static final class Recover extends ClientTool {
