@@ -115,6 +115,7 @@ final class AdminExecutor {
         if (backup.readInt() != StoreMachine.BACKUP_FORMAT) {
             throw refusal("the file is not a backup of a store of this release");
         }
+        backup.skipNBytes(Long.BYTES);
         final Map<String, Long> sizes = new HashMap<>();
         long bytes = 0;
         // Within one revision, a write may precede the deletion that makes space for it.

@@ -67,7 +67,7 @@ record Request(Op op, String key, long argument, String session, byte[] value, S
         CHANGES(Kind.READ),
         /** Returns a revision up to which the connection's earlier watches have no change, unless they have a reply. */
         PING(Kind.READ),
-        /** Returns the size and the quota, as two longs in the value of an entry. */
+        /** Returns the size, the quota and the longest lease, as three longs in the value of an entry. */
         USAGE(Kind.READ),
         /** Like {@link #CHANGES}, but waits for one. */
         WATCH(Kind.WAIT),

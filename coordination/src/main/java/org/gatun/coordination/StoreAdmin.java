@@ -219,6 +219,7 @@ public final class StoreAdmin {
     /** Each page is of the current revision, and follows the changes of the earlier ones. So the duration has no limit. */
     private long writeBackup(final DataOutputStream out) throws IOException {
         out.writeInt(StoreMachine.BACKUP_FORMAT);
+        out.writeLong(longestLeaseMs());
         String last = "";
         long revision = 0;
         Reply page;
@@ -241,6 +242,14 @@ public final class StoreAdmin {
         } while (page.hasMore());
         out.writeBoolean(false);
         return revision;
+    }
+
+    /** The servers that restore a backup may have a shorter lease than the holders for which they must wait. */
+    private long longestLeaseMs() {
+        final Entry usage = store.call(new Request(Op.USAGE, "", 0)).entries().getFirst();
+        return store.client.withSelector(ServerSelector::reports).stream()
+                .mapToLong(server -> server.lease.toMillis())
+                .reduce(ByteBuffer.wrap(usage.bytes).getLong(2 * Long.BYTES), Math::max);
     }
 
     private static void writeEntry(final Entry entry, final DataOutputStream out) throws IOException {

@@ -36,7 +36,10 @@ final class StoreMachine implements StateMachine {
     static final String BARRIER = StoreSession.prefixOf(0) + "0.0.0";
 
     static final long DEFAULT_QUOTA_BYTES = 256L * 1024 * 1024;
-    /** "STB" and the version. A backup continues with entries, each after a true byte, and ends with a false one. */
+    /**
+     * "STB" and the version. A backup continues with the longest lease in milliseconds, and with entries, each after a true
+     * byte. It ends with a false one.
+     */
     static final int BACKUP_FORMAT = 0x53544201;
 
     private static final int SNAPSHOT_FORMAT = 3;
@@ -83,8 +86,7 @@ final class StoreMachine implements StateMachine {
     /** Begins another state. It ends all sessions, because the lost commands may have acquired or released locks. */
     @Override
     public void onRecovery(final long index) {
-        final long longestMs =
-                leases.values().stream().mapToLong(Lease::durationMs).max().orElse(0);
+        final long longestMs = longestLeaseMs();
         position = new Position(index, index);
         waiting.all().keySet().forEach(reply -> reply.complete(Reply.OTHER_STATE));
         endSessions(StoreSession.PREFIX);
@@ -95,6 +97,10 @@ final class StoreMachine implements StateMachine {
             leases.put(BARRIER, new Lease(longestMs, index, true));
         }
         keys.restartHistory(index);
+    }
+
+    private long longestLeaseMs() {
+        return leases.values().stream().mapToLong(Lease::durationMs).max().orElse(0);
     }
 
     private Reply execute(final Request request) {
@@ -277,9 +283,10 @@ final class StoreMachine implements StateMachine {
                                 .stream()
                                 .toList());
             case USAGE -> {
-                final byte[] sizes = ByteBuffer.allocate(2 * Long.BYTES)
+                final byte[] sizes = ByteBuffer.allocate(3 * Long.BYTES)
                         .putLong(keys.bytes(false))
                         .putLong(quota())
+                        .putLong(longestLeaseMs())
                         .array();
                 yield Reply.of(keys.revision(), List.of(new Entry("", keys.revision(), "", sizes, false)));
             }
@@ -355,6 +362,7 @@ final class StoreMachine implements StateMachine {
     private void restoreBackup(final DataInputStream in) throws IOException {
         position = Position.UNKNOWN;
         createdIndex = 1;
+        leases.put(BARRIER, new Lease(in.readLong(), 0, true));
         replies = new ReplyCache();
         while (in.readBoolean()) {
             keys.store(Entry.read(in));

@@ -89,6 +89,7 @@ class StoreRecoveryTest extends StoreFixture {
         stop(3);
         final LockGrant held = holder.store.lock("l").acquire();
         holder.isDropped = _ -> true;
+        lease = isRestored ? SHORT_LEASE.dividedBy(2) : SHORT_LEASE;
         loseDirectories(List.of(1, 2));
         start(3);
         final Store fresh = open(2);
@@ -100,10 +101,10 @@ class StoreRecoveryTest extends StoreFixture {
         }
         final CompletableFuture<LockGrant> next = inBackground(fresh.lock("l")::acquire);
         awaitRequests(fresh, 1);
-        assertTrue(fresh.lock("l").holder().isEmpty() || System.nanoTime() - startNs >= lease.toNanos());
+        assertTrue(fresh.lock("l").holder().isEmpty() || System.nanoTime() - startNs >= SHORT_LEASE.toNanos());
         assertTrue(await(next).fencingToken() > held.fencingToken());
         assertFalse(held.isHeld());
-        assertTrue(System.nanoTime() - startNs >= lease.toNanos());
+        assertTrue(System.nanoTime() - startNs >= SHORT_LEASE.toNanos());
     }
 
     @Test
