@@ -86,8 +86,8 @@ public final class StoreServer implements AutoCloseable {
          * silent. It should be the same on all servers. A session survives an outage of 5/8 of it.
          *
          * <p>The default follows the ring's timeouts, so that no session ends because another host dies. That outage is the
-         * token and consensus timeouts, two {@linkplain ReplicaOptions#withStallBound stall bounds}, and the {@code sync_timeout}
-         * of a quorum device. The lease is then 16 s for three nodes with the default settings.
+         * token timeout, two consensus timeouts, two {@linkplain ReplicaOptions#withStallBound stall bounds}, and the {@code sync_timeout}
+         * of a quorum device. The lease is then 23 s for three nodes with the default settings.
          *
          * @throws IllegalArgumentException unless the lease is between 100 ms and one day
          */
@@ -107,9 +107,10 @@ public final class StoreServer implements AutoCloseable {
                     : keys.get("quorum.device.sync_timeout")
                             .map(CmapValue::asLong)
                             .orElse(DEVICE_TIMEOUT_MS);
+            // The second consensus timeout allows for a further failure, or for overloaded hosts.
             // One stall bound is for the election, and one for a change of the server.
             return Lease.surviving(timeoutMs(keys, "token")
-                    + timeoutMs(keys, "consensus")
+                    + 2 * timeoutMs(keys, "consensus")
                     + deviceMs
                     + 2 * replica.stallBound().toMillis());
         }

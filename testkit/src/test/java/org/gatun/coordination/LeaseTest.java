@@ -98,7 +98,7 @@ class LeaseTest extends StoreFixture {
         final long outageMs = keys.get("runtime.config.totem.token")
                         .orElseThrow()
                         .asLong()
-                + keys.get("runtime.config.totem.consensus").orElseThrow().asLong()
+                + 2 * keys.get("runtime.config.totem.consensus").orElseThrow().asLong()
                 + replicaOptions.stallBound().toMillis();
         final long leaseMs = StoreServer.Options.of(directory).leaseMs(keys);
         assertTrue(Lease.heldForNs(leaseMs) - Lease.renewAfterNs(leaseMs) > TimeUnit.MILLISECONDS.toNanos(outageMs));
