@@ -223,6 +223,15 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
     }
 
     @Override
+    void onListenerFailure(final Throwable failure) {
+        try {
+            listener.onFailure(failure);
+        } finally {
+            super.onListenerFailure(failure);
+        }
+    }
+
+    @Override
     void onEnded() {
         loop.close();
         notifyAndClose();

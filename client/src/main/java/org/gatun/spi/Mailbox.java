@@ -44,6 +44,9 @@ public interface Mailbox extends AutoCloseable {
          */
         default void onExit(final long incarnation) {}
 
+        /** Called if another method has thrown, before the mailbox ends. */
+        default void onFailure(final Throwable failure) {}
+
         /**
          * Called at most once, if anything but {@link #close} ends the mailbox. If that is {@link org.gatun.Gatun#close}, it runs
          * on the caller's thread and may block, and the mailbox works until it returns.

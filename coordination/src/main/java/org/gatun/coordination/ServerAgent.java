@@ -48,7 +48,7 @@ final class ServerAgent implements Mailbox.Listener {
     private final Replica replica;
     private final CallExecutor executor;
     private final AdminExecutor admin;
-    private final Scheduler scheduler = new Scheduler("gatun-store-server", this::fail);
+    private final Scheduler scheduler = new Scheduler("gatun-store-server", this::onFailure);
     /** Modified only by the mailbox's thread. */
     private final Map<Member, ClientConnection> connections = new ConcurrentHashMap<>();
     /** The read that precedes the offer to each client that has probed. */
@@ -70,7 +70,7 @@ final class ServerAgent implements Mailbox.Listener {
         leaseMs = options.leaseMs(keys);
         machine = new StoreMachine();
         replica = gatun.replicate(Store.groupOf(name), machine, options.replica);
-        executor = new CallExecutor(machine, replica, this::fail);
+        executor = new CallExecutor(machine, replica, this::onFailure);
         admin = new AdminExecutor(replica, options.replica.directory().orElseThrow(), options.quotaBytes);
     }
 
@@ -311,7 +311,8 @@ final class ServerAgent implements Mailbox.Listener {
         }
     }
 
-    private void fail(final Throwable cause) {
+    @Override
+    public void onFailure(final Throwable cause) {
         Store.LOG.log(Level.ERROR, "store " + name + ": the server has failed", cause);
         failure = cause;
         close();

@@ -38,7 +38,7 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
 
     final String name;
     final JobThreads jobs;
-    final Scheduler scheduler = new Scheduler("gatun-store", failure -> fail(Store.unwrap(failure)));
+    final Scheduler scheduler = new Scheduler("gatun-store", this::onFailure);
     /** The sessions that have not ended. */
     final Set<StoreSession> sessions = ConcurrentHashMap.newKeySet();
     /** Makes the keys of sessions and locks unique. */
@@ -311,6 +311,11 @@ final class StoreClient implements Mailbox.Listener, Channel.Owner {
         }
         end(failed, reason);
         return true;
+    }
+
+    @Override
+    public void onFailure(final Throwable failure) {
+        fail(Store.unwrap(failure));
     }
 
     private void fail(final GatunException reason) {

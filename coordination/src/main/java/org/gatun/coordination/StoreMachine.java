@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +46,9 @@ final class StoreMachine implements StateMachine {
     private static final int SNAPSHOT_FORMAT = 3;
     /** Sessions and locks have a quota of their own, so that a full store can still elect the process that cleans it. */
     private static final long RESERVED_QUOTA_BYTES = 16 * 1024 * 1024;
+
+    /** The end of a session is one revision, which must fit into the history and into the heap of a watcher. */
+    private static final int MAX_KEYS_PER_SESSION = 10_000;
 
     private static final Reply NO_SESSION = Reply.failure(Status.SESSION_ENDED, "the store has removed the session");
     private static final Reply UNCHANGED = Reply.of(0, List.of());
@@ -168,6 +172,11 @@ final class StoreMachine implements StateMachine {
                 return NO_SESSION;
             }
             if (write.op() != Op.DELETE) {
+                final Set<String> siblings = keys.ownedBy(write.session());
+                if (siblings.size() >= MAX_KEYS_PER_SESSION && !siblings.contains(key)) {
+                    return Reply.failure(
+                            Status.FULL, "the session already has " + MAX_KEYS_PER_SESSION + " keys or locks");
+                }
                 changes.add(new Entry(key, index, write.session(), write.value(), false));
             } else if (keys.get(key) != null) {
                 keys.ownedBy(key).forEach(owned -> changes.add(Entry.deletion(owned, index, key)));

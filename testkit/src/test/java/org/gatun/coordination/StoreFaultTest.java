@@ -204,6 +204,20 @@ class StoreFaultTest extends StoreFixture {
     }
 
     @Test
+    void shouldNameTheFailureOfItsEventThread() {
+        create();
+        final LossyClient client = new LossyClient(this, 1);
+        client.store.get("ready");
+        client.isDropped = message -> {
+            if (Thread.currentThread().getName().equals("gatun-events")) {
+                throw new OutOfMemoryError("injected");
+            }
+            return false;
+        };
+        assertMessage("injected", assertError(CsError.FAILED_OPERATION, () -> client.store.get("a")));
+    }
+
+    @Test
     void shouldOpenWhileTheEngineRestarts() throws Exception {
         create();
         final Gatun gatun = cluster.connect(1);

@@ -23,6 +23,20 @@ import org.junit.jupiter.api.Test;
 
 class StoreTest extends StoreFixture {
     @Test
+    void shouldLimitTheKeysOfASession() {
+        final Store store = openAll()[1];
+        final StoreSession session = store.openSession();
+        for (final String prefix : List.of("a", "b")) {
+            store.writeAll(IntStream.range(0, 5000)
+                    .mapToObj(i -> Write.put(prefix + i, bytes("")).ownedBy(session))
+                    .toList());
+        }
+        assertError(
+                CsError.NO_SPACE, () -> store.write(Write.put("c", bytes("")).ownedBy(session)));
+        assertTrue(store.write(Write.put("a0", bytes("x")).ownedBy(session)) > 0);
+    }
+
+    @Test
     void shouldMoveAKeyOnceAndKeepItsOwnerAtAnUpdate() {
         final Store store = openAll()[1];
         final DistributedMap<String> jobs = store.map("jobs", Codec.utf8());
