@@ -16,9 +16,11 @@ import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
 import org.gatun.client.CsException;
+import org.gatun.client.ServiceClient;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.MailboxMessages;
 
 /** The API driver's commands for libcpg. */
 final class CpgCalls extends ApiDriverLibrary<Cpg> {
@@ -51,6 +53,21 @@ final class CpgCalls extends ApiDriverLibrary<Cpg> {
             final CsError sent = handle(command).sendDatagram(2, MemorySegment.ofArray(new byte[length]), 0, length);
             final boolean isRefused = sent == (enabled == CsError.OK ? CsError.TOO_BIG : enabled);
             printResult("refused=" + isRefused);
+        });
+        // The connection is a member already. Gatun must refuse for that reason, and the client for C corosync.
+        calls.put("cpg_refused_mailbox", command -> {
+            final Cpg cpg = handle(command);
+            final List<CsError> expected = cpg.enableDatagrams() == CsError.OK
+                    ? List.of(CsError.EXIST, CsError.TOO_BIG)
+                    : List.of(CsError.NOT_SUPPORTED, CsError.NOT_SUPPORTED);
+            final List<CsError> actual = List.of(
+                    cpg.joinAsMailbox("mail", new byte[MailboxMessages.SECRET_LENGTH]),
+                    cpg.sendToMailbox(2, 1, new byte[MailboxMessages.DATA_MAX + 1]));
+            printResult(actual.equals(expected) ? "refused" : actual + " instead of " + expected);
+        });
+        calls.put("cpg_hang_up_fd", command -> {
+            final ServiceClient client = handle(command);
+            printResult("needed=" + (client.hangUpFd() >= 0));
         });
         calls.put("cpg_max_atomic_msgsize_get", command -> printResult("size=" + Cpg.atomicMessageMax()));
         calls.put("cpg_dispatch", command -> dispatch(handle(command)::dispatch, command.integer(2)));
