@@ -34,7 +34,7 @@ module org.gatun.engine {
     exports org.gatun.engine.service to
             org.gatun.embedded,
             org.gatun.tools;
-    exports org.gatun.engine.service.history to
+    exports org.gatun.engine.service.journal to
             org.gatun.tools;
     exports org.gatun.engine.service.votequorum to
             org.gatun.tools;

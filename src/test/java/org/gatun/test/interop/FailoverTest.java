@@ -71,12 +71,12 @@ class FailoverTest {
             assertExcludedAtOnce(ring, 2, EngineUnderTest::kill);
             ring.await("the exit in the history, and that of node 1 on node 3", () -> {
                 ring.engine(3)
-                        .run("corosync-cmapctl", "-s", MemberReport.HISTORY.requestKey(), "u8", "2")
+                        .run("corosync-cmapctl", "-s", MemberReport.JOURNAL.requestKey(), "u8", "2")
                         .orThrow();
                 final String keys = ring.engine(3)
-                        .run("corosync-cmapctl", "-m", "stats", MemberReport.HISTORY.prefix())
+                        .run("corosync-cmapctl", "-m", "stats", MemberReport.JOURNAL.prefix())
                         .output();
-                return keys.contains(MemberReport.HISTORY.key(1)) && keys.contains("exited 2")
+                return keys.contains(MemberReport.JOURNAL.key(1)) && keys.contains("exited 2")
                         ? Optional.empty()
                         : Optional.of(keys);
             });

@@ -156,7 +156,7 @@ public final class Engine implements EngineControl {
         final int nodeId = parameters.nodeId();
         final Runnable wake = environment.waiter()::wake;
         final ReportPublisher historyQuery =
-                new ReportPublisher(MemberReport.HISTORY, nodeId, statistics, history::text, wake);
+                new ReportPublisher(MemberReport.JOURNAL, nodeId, statistics, history::text, wake);
         historyQuery.track(configuration.keys(), ring.exchangeHistory(historyQuery)::request);
         final RingAgent ringAgent = new RingAgent(transport, ring, deliveries, groups, services.timers(), clients);
         environment.register(ringAgent);

@@ -4,8 +4,8 @@ import java.util.Locale;
 
 /** The reports that a client can collect from all Gatun members of a ring, and their cmap keys. */
 public enum MemberReport {
-    /** A node's recent membership changes. */
-    HISTORY,
+    /** A node's journal of rings, quorum, reloads and exits. */
+    JOURNAL,
     /** The state of a node's knet links. */
     LINKS;
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.gatun.client.CsException;
-import org.gatun.engine.service.history.RingChange;
+import org.gatun.engine.service.journal.RingChange;
 import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.RingLatencyProbe;
 import org.gatun.tools.check.TimeoutRecommendation;

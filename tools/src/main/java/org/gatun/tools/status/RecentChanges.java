@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
 import org.gatun.engine.service.MemberReport;
-import org.gatun.engine.service.history.RingChange;
+import org.gatun.engine.service.journal.RingChange;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.TerminalText;
@@ -68,7 +68,7 @@ public final class RecentChanges {
 
     /** Returns the engine's latest consecutive changes since it started, oldest first. C corosync records none. */
     public static List<Change> recorded(final EngineState state) {
-        final CmapValue history = state.statistics().get(MemberReport.HISTORY.key(state.localNodeId()));
+        final CmapValue history = state.statistics().get(MemberReport.JOURNAL.key(state.localNodeId()));
         if (history == null) {
             return List.of();
         }

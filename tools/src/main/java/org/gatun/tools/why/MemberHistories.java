@@ -10,8 +10,8 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CsException;
 import org.gatun.engine.service.MemberReport;
-import org.gatun.engine.service.history.NodeIdConflictRecord;
-import org.gatun.engine.service.history.RingChange;
+import org.gatun.engine.service.journal.NodeIdConflictRecord;
+import org.gatun.engine.service.journal.RingChange;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.observe.MemberReports;
 
@@ -38,12 +38,12 @@ public record MemberHistories(
             throws CsException {
         try (Cmap config = Cmap.open(endpoint, CmapMap.ICMAP);
                 Cmap statistics = Cmap.open(endpoint, CmapMap.STATS)) {
-            if (statistics.keys(MemberReport.HISTORY.prefix()).isEmpty()) {
+            if (statistics.keys(MemberReport.JOURNAL.prefix()).isEmpty()) {
                 return Optional.empty();
             }
             final SortedMap<Integer, List<RingChange>> changes = new TreeMap<>(Integer::compareUnsigned);
             final SortedMap<Integer, List<NodeIdConflictRecord>> conflicts = new TreeMap<>(Integer::compareUnsigned);
-            MemberReports.collect(config, statistics, MemberReport.HISTORY, members, TIMEOUT)
+            MemberReports.collect(config, statistics, MemberReport.JOURNAL, members, TIMEOUT)
                     .forEach((member, text) -> {
                         changes.put(member, RingChange.parseAll(text.toString()));
                         conflicts.put(member, NodeIdConflictRecord.parseAll(text.toString()));

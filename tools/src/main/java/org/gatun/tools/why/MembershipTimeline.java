@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.gatun.engine.service.history.DepartureCause;
-import org.gatun.engine.service.history.RingChange;
+import org.gatun.engine.service.journal.DepartureCause;
+import org.gatun.engine.service.journal.RingChange;
 import org.gatun.engine.totem.RingId;
 
 /**

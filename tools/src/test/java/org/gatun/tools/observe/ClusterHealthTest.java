@@ -269,7 +269,7 @@ class ClusterHealthTest {
     void shouldListOnlyChangesSinceTheEngineStarted() {
         final String history = "ring 1.4; members 1 | ring 0.0; before 1.4 | ring 1.104; members 1"
                 + " | ring 1.108; before 1.104; members 1 2; joined 2";
-        state.statistics().put(MemberReport.HISTORY.key(state.localNodeId()), CmapValue.ofString(history));
+        state.statistics().put(MemberReport.JOURNAL.key(state.localNodeId()), CmapValue.ofString(history));
         assertEquals(
                 List.of("1.104", "1.108"),
                 RecentChanges.recorded(state).stream()

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.gatun.engine.service.history.RingChange;
+import org.gatun.engine.service.journal.RingChange;
 import org.junit.jupiter.api.Test;
 
 final class MembershipTimelineTest {

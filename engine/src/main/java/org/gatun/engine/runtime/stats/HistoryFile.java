@@ -21,7 +21,7 @@ import java.util.zip.CRC32;
 import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
-import org.gatun.engine.service.history.RingChange;
+import org.gatun.engine.service.journal.RingChange;
 import org.gatun.engine.worker.WorkerThread;
 import org.slf4j.Logger;
 

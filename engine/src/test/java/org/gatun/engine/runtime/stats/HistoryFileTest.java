@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.gatun.engine.LogCapture;
-import org.gatun.engine.service.history.RingChange;
+import org.gatun.engine.service.journal.RingChange;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.membership.ReportExchange;
 import org.gatun.engine.totem.srp.state.GatherReason;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Map;
-import org.gatun.engine.service.history.DepartureCause;
-import org.gatun.engine.service.history.NodeIdConflictRecord;
-import org.gatun.engine.service.history.RingChange;
+import org.gatun.engine.service.journal.DepartureCause;
+import org.gatun.engine.service.journal.NodeIdConflictRecord;
+import org.gatun.engine.service.journal.RingChange;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.GatherReason;

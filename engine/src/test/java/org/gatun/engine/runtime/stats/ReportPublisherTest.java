@@ -17,7 +17,7 @@ class ReportPublisherTest {
     private final StatisticsMap statistics = new StatisticsMap();
     private int wakeUps;
     private final ReportPublisher query =
-            new ReportPublisher(MemberReport.HISTORY, 1, statistics, () -> "local", () -> wakeUps++);
+            new ReportPublisher(MemberReport.JOURNAL, 1, statistics, () -> "local", () -> wakeUps++);
     private int requests;
 
     @BeforeEach
@@ -76,8 +76,8 @@ class ReportPublisherTest {
     }
 
     private void requestHistory(final int attempt) {
-        assertEquals(CsError.OK, config.setByClient(MemberReport.HISTORY.requestKey(), ConfigValue.ofU8(attempt)));
-        assertNull(config.get(MemberReport.HISTORY.requestKey()));
+        assertEquals(CsError.OK, config.setByClient(MemberReport.JOURNAL.requestKey(), ConfigValue.ofU8(attempt)));
+        assertNull(config.get(MemberReport.JOURNAL.requestKey()));
     }
 
     private void receive(final int nodeId, final String history) {
@@ -86,7 +86,7 @@ class ReportPublisherTest {
     }
 
     private String published(final int nodeId) {
-        final ConfigValue value = statistics.get(MemberReport.HISTORY.key(nodeId));
+        final ConfigValue value = statistics.get(MemberReport.JOURNAL.key(nodeId));
         return value == null ? null : value.asString();
     }
 }

@@ -1,4 +1,4 @@
-package org.gatun.engine.service.history;
+package org.gatun.engine.service.journal;
 
 import java.util.List;
 import java.util.regex.Pattern;
@@ -7,16 +7,16 @@ import org.gatun.engine.totem.NodeIdConflict;
 
 /**
  * The latest observation of one kind of conflict over a node id. Its text is {@code conflict TWO_SENDERS 3
- * 1700000000000}, and it shares a node's history with the {@link RingChange}s.
+ * 1700000000000}, and it is part of a {@link Journal}.
  *
  * @param atMs the time by the observer's own clock
  */
 public record NodeIdConflictRecord(NodeIdConflict kind, int nodeId, long atMs) {
     private static final String PREFIX = "conflict ";
 
-    /** Reads the records in a node's history, skipping everything else. */
+    /** Reads the records in a node's journal, skipping everything else. */
     public static List<NodeIdConflictRecord> parseAll(final String text) {
-        return Pattern.compile(RingChange.SEPARATOR, Pattern.LITERAL)
+        return Pattern.compile(Journal.SEPARATOR, Pattern.LITERAL)
                 .splitAsStream(text)
                 .filter(entry -> entry.startsWith(PREFIX))
                 .flatMap(NodeIdConflictRecord::parse)

@@ -1,4 +1,4 @@
-package org.gatun.engine.service.history;
+package org.gatun.engine.service.journal;
 
 import java.util.ArrayList;
 import java.util.Arrays;

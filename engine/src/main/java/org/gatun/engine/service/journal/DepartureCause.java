@@ -1,4 +1,4 @@
-package org.gatun.engine.service.history;
+package org.gatun.engine.service.journal;
 
 /** How a node learned that another node has left its ring. */
 public enum DepartureCause {
