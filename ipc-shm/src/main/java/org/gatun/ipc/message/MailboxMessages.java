@@ -66,4 +66,9 @@ public final class MailboxMessages {
     public static int pid(final long incarnation) {
         return FIRST_PID | (int) (incarnation >>> Integer.SIZE) & FIRST_PID - 1;
     }
+
+    /** Returns whether a group member's pid is that of a mailbox, and so identifies no process. */
+    public static boolean isMailboxPid(final int pid) {
+        return pid >= FIRST_PID;
+    }
 }

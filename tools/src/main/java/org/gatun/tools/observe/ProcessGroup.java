@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CpgIterationEntry;
 import org.gatun.engine.service.GroupRate;
+import org.gatun.ipc.message.MailboxMessages;
 
 /**
  * A process group of the cluster. Immutable.
@@ -34,5 +35,10 @@ public record ProcessGroup(String name, List<CpgIterationEntry> members, Optiona
                         List.copyOf(group.getValue()),
                         Optional.ofNullable(rates.get(group.getKey()))))
                 .toList();
+    }
+
+    /** Returns a member's process id, or empty for a mailbox, which joins under a made-up one. */
+    public static Optional<Integer> pid(final CpgIterationEntry member) {
+        return MailboxMessages.isMailboxPid(member.pid()) ? Optional.empty() : Optional.of(member.pid());
     }
 }

@@ -33,7 +33,9 @@ public final class GroupTable {
                     group.members().stream()
                             .map(member -> Integer.toUnsignedString(member.nodeId())
                                     + ':'
-                                    + Integer.toUnsignedString(member.pid()))
+                                    + ProcessGroup.pid(member)
+                                            .map(Integer::toUnsignedString)
+                                            .orElse("mailbox"))
                             .collect(Collectors.joining(" ")));
             rows.add(ScreenRow.plain("%s", TerminalText.fit(text, width)));
         }

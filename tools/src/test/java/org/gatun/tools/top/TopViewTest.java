@@ -14,6 +14,7 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CpgIterationEntry;
 import org.gatun.engine.service.GroupRate;
 import org.gatun.ipc.api.RingId;
+import org.gatun.ipc.message.MailboxMessages;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.status.ScreenRow;
@@ -66,7 +67,8 @@ class TopViewTest {
                 Map.of(),
                 List.of(
                         new CpgIterationEntry("g\n".getBytes(), 1, 77),
-                        new CpgIterationEntry("g\n".getBytes(), 2, 78)));
+                        new CpgIterationEntry("g\n".getBytes(), 2, 78),
+                        new CpgIterationEntry("m".getBytes(), 2, MailboxMessages.pid(1))));
     }
 
     @Test
@@ -119,6 +121,7 @@ class TopViewTest {
         assertTrue(
                 text.contains("\n   3  a-node-with-a-long-name-3  MISSING     0  UNKNOWN  UNKNOWN        -\n"), text);
         assertTrue(text.contains("\ng?         150      12k        2  1:77 2:78"), text);
+        assertTrue(text.endsWith("  2:mailbox"), text);
         assertTrue(text.contains(" web?[2J "), text);
         rows.forEach(row -> assertTrue(row.text().length() <= TERMINAL_WIDTH, row::text));
         assertEquals(
