@@ -131,8 +131,8 @@ class MetricsTest {
                                 .find());
                         // This ring neither encrypts nor compresses, and a minimum needs a sample.
                         metrics.removeIf(name -> name.contains("_time_min"));
-                        // It has no drift either; StatusTest causes some.
-                        metrics.remove("corosync_config_drift");
+                        // It has no problems either; StatusTest causes some.
+                        metrics.remove("corosync_health_problem");
                         assertEquals(Set.of(), metrics, "not there");
                     }
                     engine.kill();

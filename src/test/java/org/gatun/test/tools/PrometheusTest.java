@@ -109,12 +109,16 @@ class PrometheusTest {
                 final List<String> queries = queries();
                 assertTrue(queries.size() > 10, queries::toString);
                 queries.forEach(query -> awaitResult(page, query, cluster));
-                assertFalse(page.textAt(SERVER + "alerts").contains("CorosyncNodeMissing"), "too early");
+                assertFalse(page.textAt(SERVER + "alerts").contains("node-missing"), "too early");
                 cluster.engine(3).kill();
                 awaitResult(
-                        page, "ALERTS{alertname=\"CorosyncNodeMissing\",alertstate=\"firing\",node_id=\"3\"}", cluster);
+                        page,
+                        "ALERTS{alertname=\"CorosyncProblem\",alertstate=\"firing\",id=\"node-missing\"}",
+                        cluster);
+                final String alerts = page.textAt(SERVER + "alerts");
+                assertTrue(alerts.contains("Affected nodes: 3. For details"), alerts);
                 engine.kill();
-                awaitResult(page, "ALERTS{alertname=\"CorosyncDown\",alertstate=\"firing\"}", cluster);
+                awaitResult(page, "ALERTS{id=\"engine-down\",severity=\"critical\",alertstate=\"firing\"}", cluster);
                 page.stopServer();
                 awaitResult(page, "ALERTS{alertname=\"CorosyncExporterDown\",alertstate=\"firing\"}", cluster);
             }

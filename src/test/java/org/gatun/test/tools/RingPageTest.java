@@ -95,7 +95,7 @@ class RingPageTest {
                     assertTrue(dom.contains(", 2 of 3 nodes, quorate. As seen from node " + id + "."), dom);
                     assertTrue(dom.contains(">2</td><td class=\"\">" + XSS_TEXT), dom);
                     assertTrue(
-                            dom.contains("class=\"WARNING\"") && dom.contains("the ring is missing node3 (3)</li>"),
+                            dom.contains("class=\"WARNING\"") && dom.contains("the ring is missing node3 (3)<time"),
                             dom);
                     assertFalse(dom.contains("<img"), dom);
                     assertTrue(

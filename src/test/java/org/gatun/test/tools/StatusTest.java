@@ -117,7 +117,7 @@ class StatusTest {
             two.editConfiguration(text -> text.replace("token: 1700", "token: soon"));
             cluster.engine(3).run("corosync-cfgtool", "-R").orThrow();
             awaitReport(cluster.engine(1), "WARNING: the last reload failed on node2 \\(2\\): [^\n]*conf:\\d+.*");
-            assertTrue(exporter.text("/metrics").matches("(?s).*\ncorosync_config_drift\\{[^\n]*reload-refused.*"));
+            assertTrue(exporter.text("/metrics").matches("(?s).*\ncorosync_health_problem\\{[^\n]*reload-refused.*"));
             assertTrue(exporter.text("/health").contains("\"id\":\"reload-refused\""));
 
             two.editConfiguration(text -> text.replace("token: soon", "token: 1000"));
@@ -249,11 +249,11 @@ class StatusTest {
         try (Cluster cluster = udpuWithQuorum(
                         "provider: corosync_votequorum\ndevice {\nmodel: net\nvotes: 1\ntimeout: 300000\n}")
                 .start()) {
-            await(cluster.engines(), 1, "WARNING: the quorum device is not registered on node1 (1), node2 (2)\n");
+            await(cluster.engines(), 1, "WARNING: the quorum device is not registered on node1 (1), node2 (2). ");
             cluster.engines().forEach(engine -> runDevice(engine, "register disk\npoll disk 1\n"));
             await(cluster.engines(), 0, "OK: 2 of 2 nodes, quorate with 3 votes of 3, 2 needed\n");
             runDevice(cluster.engine(2), "poll disk 0\n");
-            await(cluster.engines(), 1, "WARNING: the quorum device does not vote for node2 (2)\n");
+            await(cluster.engines(), 1, "WARNING: the quorum device does not vote for node2 (2). ");
         }
     }
 

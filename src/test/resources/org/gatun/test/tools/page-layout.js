@@ -2,6 +2,7 @@
 function cluster(count, name, linkCount, firstId) {
   const nodes = Array.from({length: count}, (_, index) => ({
     id: firstId + index, name: name + (index + 1), local: index === 1, member: index !== 2,
+    suspect: index === 2 || index === 4, quorum_device: 'VOTING',
     links: Array.from({length: index === 2 ? 0 : count * linkCount}, (_, position) => {
       const to = Math.floor(position / linkCount);
       const state = to === 2 ? 'DOWN' : to === 4 ? 'DEGRADED' : 'UP';
@@ -9,7 +10,8 @@ function cluster(count, name, linkCount, firstId) {
     }).filter(link => link.to !== firstId + index),
   }));
   const changes = [{at: '2026-01-01T00:00:00Z', ring: '1.9', text: '', members: nodes.map(node => node.id)}];
-  return {status: 'WARNING', problems: [], now: '2026-01-02T00:00:00Z', ring: '1.9', quorate: true, nodes, unknown_links: [], groups: [], link_findings: [], changes};
+  return {status: 'WARNING', problems: [], now: '2026-01-02T00:00:00Z', ring: '1.9', quorate: true,
+    quorum_device: {votes: 1, arbiter: name + 'arbiter:5403'}, nodes, unknown_links: [], groups: [], link_findings: [], changes};
 }
 
 function overlap(a, b) {

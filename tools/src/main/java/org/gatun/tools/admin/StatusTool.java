@@ -8,6 +8,7 @@ import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.status.HostIdentity;
 import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.status.StatusJson;
 import org.gatun.tools.status.StatusText;
@@ -61,7 +62,10 @@ public final class StatusTool extends AdminTool {
         } catch (final CsException | RuntimeException e) {
             // An uncaught exception would exit with 1, which means a warning.
             final ClusterHealth health = ClusterHealth.ofFailure(e);
-            return report(health, isJson ? List.of(StatusJson.of(health)) : StatusText.problems(health));
+            final HostIdentity identity = HostIdentity.read("");
+            return report(
+                    health,
+                    isJson ? List.of(StatusJson.of(health, identity, Instant.now())) : StatusText.of(health, identity));
         }
     }
 

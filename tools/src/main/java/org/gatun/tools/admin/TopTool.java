@@ -14,6 +14,7 @@ import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.status.HostIdentity;
 import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.status.ScreenRow;
 import org.gatun.tools.top.Screen;
@@ -34,6 +35,7 @@ public final class TopTool extends AdminTool {
     private final CountDownLatch stop = new CountDownLatch(1);
     private final RecentChanges changes = new RecentChanges();
     private EngineState before;
+    private String cluster = "";
     private long seconds = 2;
     private boolean isOnce;
 
@@ -86,6 +88,7 @@ public final class TopTool extends AdminTool {
         changes.observe(now, time);
         final List<ScreenRow> rows = TopView.of(before == null ? now : before, now, changes.upTo(now), time, width);
         before = now;
+        cluster = now.text("totem.cluster_name");
         return rows;
     }
 
@@ -94,7 +97,7 @@ public final class TopTool extends AdminTool {
             return readFrame(reader, width);
         } catch (final CsException e) {
             before = null;
-            return TopView.of(ClusterHealth.ofFailure(e), Instant.now(), width);
+            return TopView.of(ClusterHealth.ofFailure(e), HostIdentity.read(cluster), Instant.now(), width);
         }
     }
 

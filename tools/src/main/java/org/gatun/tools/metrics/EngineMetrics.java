@@ -2,13 +2,15 @@ package org.gatun.tools.metrics;
 
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.gatun.client.CmapValue;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.api.RingId;
-import org.gatun.tools.observe.ConfigDrift;
+import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.Protection;
@@ -35,12 +37,17 @@ final class EngineMetrics {
             "",
             "1 if all reachable peers use session keys; 0 if the ring has no forward secrecy or replay protection,"
                     + " as with a C member; absent if no peer is reachable");
-    private static final MetricFamily CONFIG_DRIFT = MetricFamily.gauge(
-            "corosync_config_drift",
+    private static final MetricFamily STATUS = MetricFamily.gauge(
+            "corosync_health_status",
             "",
-            "1 for each refused reload, file that is not loaded, and difference between members; absent if there is none",
-            "problem",
-            "description");
+            "The exit status of gatun status: 0 = OK, 1 = warning, 2 = critical, 3 = unknown");
+    private static final MetricFamily PROBLEM = MetricFamily.gauge(
+            "corosync_health_problem",
+            "",
+            "1 for each current problem of gatun status, with the ids of the affected nodes; absent if there is none",
+            "id",
+            "severity",
+            "nodes");
     private static final MetricFamily QUORATE =
             MetricFamily.gauge("ha_cluster_corosync_quorate", "", "1 if this node's partition has quorum");
     private static final MetricFamily VOTES = MetricFamily.gauge(
@@ -68,7 +75,8 @@ final class EngineMetrics {
             TOKEN_TIMEOUT,
             PROTECTION,
             FORWARD_SECRECY,
-            CONFIG_DRIFT,
+            STATUS,
+            PROBLEM,
             QUORATE,
             VOTES,
             MEMBER_VOTES,
@@ -89,6 +97,20 @@ final class EngineMetrics {
         return families.snapshots();
     }
 
+    /** Returns the given metrics and those of an assessment. */
+    static MetricSnapshots withHealth(final MetricSnapshots others, final ClusterHealth health) {
+        final MetricCollector families = new MetricCollector();
+        families.put(STATUS, health.severity().exitStatus());
+        // The text is no label, because it may contain a figure that changes with every scrape.
+        for (final ClusterHealth.Problem problem : health.problems()) {
+            final String nodes =
+                    problem.nodes().stream().map(Integer::toUnsignedString).collect(Collectors.joining(","));
+            families.put(PROBLEM, 1, problem.id(), problem.severity().name().toLowerCase(Locale.ROOT), nodes);
+        }
+        return new MetricSnapshots(
+                Stream.concat(others.stream(), families.snapshots().stream()).toList());
+    }
+
     MetricSnapshots of(final EngineState state) {
         final MetricCollector families = new MetricCollector();
         families.put(UP, 1);
@@ -97,7 +119,6 @@ final class EngineMetrics {
         addQuorum(families, state);
         addLinks(families, state);
         addProtection(families, state);
-        ConfigDrift.of(state).forEach(problem -> families.put(CONFIG_DRIFT, 1, problem.id(), problem.text()));
         state.statistics().forEach((key, value) -> addStatistic(families, state, key, value));
         clients.endScrape();
         return families.snapshots();

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.gatun.client.CsException;
@@ -28,6 +29,7 @@ import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.status.HostIdentity;
 import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.status.StatusJson;
 
@@ -52,8 +54,8 @@ public final class MetricsServer implements AutoCloseable {
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
 
-    private final CachedReader<MetricSnapshots> scrapes;
-    /** Separate from the scrapes, which never cause traffic between the nodes. */
+    private final CachedReader<Scrape> scrapes;
+    /** Separate from the scrapes, which read many more statistics. */
     private final CachedReader<Status> statuses;
 
     private final Consumer<String> log;
@@ -66,6 +68,7 @@ public final class MetricsServer implements AutoCloseable {
             PrometheusTextFormatWriter.builder().build();
     private final EngineMetrics metrics = new EngineMetrics();
     private final RecentChanges changes = new RecentChanges();
+    private String cluster = "";
     private String lastLogged = "";
 
     static {
@@ -94,12 +97,12 @@ public final class MetricsServer implements AutoCloseable {
             throws IOException {
         scrapes = new CachedReader<>(
                 new EngineSnapshotReader(endpoint, timeout, EngineSnapshotReader.Extra.NONE),
-                metrics::of,
-                failure -> EngineMetrics.none());
+                state -> new Scrape(metrics.of(state), Optional.empty()),
+                failure -> new Scrape(EngineMetrics.none(), Optional.of(failure)));
         statuses = new CachedReader<>(
                 new EngineSnapshotReader(endpoint, timeout, EngineSnapshotReader.Extra.CLUSTER),
                 this::status,
-                MetricsServer::status);
+                this::status);
         this.log = log;
         server = HttpServer.create(address, BACKLOG);
         server.setExecutor(threads);
@@ -165,7 +168,10 @@ public final class MetricsServer implements AutoCloseable {
         final ExpositionFormatWriter writer =
                 openMetrics.accepts(exchange.getRequestHeaders().getFirst("Accept")) ? openMetrics : plain;
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
-        writer.write(text, scrapes.read());
+        final Scrape scrape = scrapes.read();
+        // A second wait for a hung engine would exceed Prometheus's default timeout.
+        final Status status = scrape.failure().map(this::status).orElseGet(statuses::read);
+        writer.write(text, EngineMetrics.withHealth(scrape.metrics(), status.health));
         respond(exchange, HTTP_OK, writer.getContentType(), text.toByteArray());
     }
 
@@ -179,15 +185,18 @@ public final class MetricsServer implements AutoCloseable {
         respond(exchange, status, JSON, StatusJson.of(health).getBytes(StandardCharsets.UTF_8));
     }
 
-    private Status status(final EngineState state) {
+    private synchronized Status status(final EngineState state) {
+        cluster = state.text("totem.cluster_name");
         final ClusterHealth health = ClusterHealth.of(state);
         return new Status(health, StatusJson.of(health, state, changes.upTo(state), Instant.now()));
     }
 
-    private static Status status(final CsException failure) {
+    private synchronized Status status(final CsException failure) {
         final ClusterHealth health = ClusterHealth.ofFailure(failure);
-        return new Status(health, StatusJson.of(health));
+        return new Status(health, StatusJson.of(health, HostIdentity.read(cluster), Instant.now()));
     }
+
+    private record Scrape(MetricSnapshots metrics, Optional<CsException> failure) {}
 
     /**
      * The health and the page's document. Concurrent responses share the bytes, which grow with the square of the ring.

@@ -3,27 +3,21 @@ package org.gatun.tools.observe;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
-import org.gatun.engine.transport.LinkReport;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.CsError;
 import org.gatun.tools.text.TerminalText;
@@ -116,12 +110,11 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
     /** Assesses a snapshot. */
     public static ClusterHealth of(final EngineState state) {
         final LinkMatrix matrix = new LinkMatrix(state);
-        final Assessment assessment = new Assessment(state, matrix, new ArrayList<>());
+        final Assessment assessment = new Assessment(state, new ArrayList<>());
         assessment.checkVoters();
         assessment.checkSending();
         assessment.checkQuorum();
-        assessment.checkLinks(LinkReport.State.DOWN);
-        assessment.checkLinks(LinkReport.State.DEGRADED);
+        assessment.problems().addAll(new LinkProblems(state, matrix).problems());
         assessment.checkRotation();
         assessment.checkRejections();
         assessment.checkAddressChanges();
@@ -134,7 +127,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
         return new ClusterHealth(assessment.problems(), matrix.unknown());
     }
 
-    private record Assessment(EngineState state, LinkMatrix matrix, List<Problem> problems) {
+    private record Assessment(EngineState state, List<Problem> problems) {
         void checkVoters() {
             final ConfigMap keys = state.keys();
             final Map<Integer, Long> configured = new HashMap<>();
@@ -145,16 +138,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
                     .filter(id -> !state.members().contains(id) && configured.getOrDefault(id, 1L) != 0)
                     .toList();
             warn("node-missing", "the ring is missing ", missing);
-            final List<Integer> unregistered = membersWith(info -> !info.has(Flag.QDEVICE_REGISTERED));
-            if (!state.text("quorum.device.model").isEmpty()
-                    || unregistered.size() < state.votes().size()) {
-                warn("qdevice-unregistered", "the quorum device is not registered on ", unregistered);
-                warn(
-                        "qdevice-not-voting",
-                        "the quorum device does not vote for ",
-                        membersWith(info -> info.has(Flag.QDEVICE_REGISTERED)
-                                && !(info.has(Flag.QDEVICE_ALIVE) && info.has(Flag.QDEVICE_CAST_VOTE))));
-            }
+            QuorumDevice.of(state).ifPresent(device -> problems.addAll(device.problems()));
             final VoteQuorumInfo votes = state.votes().get(state.localNodeId());
             if (votes != null) {
                 final long listed = configured.values().stream().reduce(0L, Long::sum);
@@ -232,55 +216,6 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
             }
         }
 
-        /** Adds one problem for each link number, whichever end of a link reports it. */
-        void checkLinks(final LinkReport.State condition) {
-            final Set<Integer> reachable = matrix.entries()
-                    .filter(entry -> entry.link().state() != LinkReport.State.DOWN)
-                    .map(entry -> entry.link().nodeId())
-                    .collect(Collectors.toSet());
-            final SortedMap<Integer, Set<List<Integer>>> pairsByLink = new TreeMap<>();
-            matrix.entries()
-                    .filter(entry -> entry.link().state() == condition)
-                    .filter(entry -> isRelevant(entry.from(), entry.link().nodeId(), reachable))
-                    .forEach(entry -> pairsByLink
-                            .computeIfAbsent(entry.link().number(), number -> new LinkedHashSet<>())
-                            .add(Stream.of(entry.from(), entry.link().nodeId())
-                                    .sorted()
-                                    .toList()));
-            final String word = condition.name().toLowerCase(Locale.ROOT);
-            pairsByLink.forEach((number, pairs) -> {
-                final List<Integer> nodes =
-                        pairs.stream().flatMap(List::stream).distinct().sorted().toList();
-                final String text = "link " + number + " is " + condition + " between " + describe(pairs, nodes)
-                        + (condition == LinkReport.State.DEGRADED ? ". Repair it, or move other traffic off it" : "");
-                problems.add(new Problem(Severity.WARNING, "link-" + word, text, nodes));
-            });
-        }
-
-        /** A missing node explains its own links, unless some members reach it and this one does not. */
-        private boolean isRelevant(final int from, final int to, final Set<Integer> reachable) {
-            return state.members().contains(to)
-                    || reachable.contains(to)
-                            && matrix.links(from, to).stream().allMatch(link -> link.state() == LinkReport.State.DOWN);
-        }
-
-        /** Names the node that all pairs share, as after the failure of its port, or else some pairs. */
-        private String describe(final Set<List<Integer>> pairs, final List<Integer> nodes) {
-            for (final Integer shared : nodes) {
-                if (pairs.stream().allMatch(pair -> pair.contains(shared))) {
-                    final List<String> others = nodes.stream()
-                            .filter(id -> !id.equals(shared))
-                            .map(state::label)
-                            .toList();
-                    return state.label(shared) + " and " + TerminalText.someOf(others);
-                }
-            }
-            return "nodes "
-                    + TerminalText.someOf(pairs.stream()
-                            .map(pair -> pair.getFirst() + "<->" + pair.getLast())
-                            .toList());
-        }
-
         /**
          * Explains missing nodes and failed links by dropped packets. Any host can send such packets, so they are no
          * problem by themselves.
@@ -333,13 +268,6 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
                             problem.describe() + (isFatal ? ". The engine will not restart with it" : ""));
                 }
             }
-        }
-
-        private List<Integer> membersWith(final Predicate<VoteQuorumInfo> condition) {
-            return state.members().stream()
-                    .filter(id -> state.votes().containsKey(id)
-                            && condition.test(state.votes().get(id)))
-                    .toList();
         }
 
         private void add(final Severity severity, final String id, final String text) {

@@ -265,6 +265,10 @@ public final class EngineSnapshotReader implements AutoCloseable {
                 }
                 local = votes.info(0).nodeId();
             }
+            if (extra == Extra.CLUSTER && state.containsKey("quorum.device.net.host")) {
+                QdeviceSocket.status(QdeviceSocket.path(statistics), responses::onResponse)
+                        .ifPresent(status -> stats.put(QuorumDevice.STATUS_KEY, CmapValue.ofString(status)));
+            }
             final long atNs = System.nanoTime();
             if (extra == Extra.CLUSTER) {
                 collectLinks(stats, nodes);

@@ -23,6 +23,7 @@ import org.gatun.engine.transport.LinkDegradation;
 import org.gatun.engine.transport.LinkReport;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.RingId;
+import org.gatun.tools.text.TerminalText;
 
 /**
  * A snapshot of an engine's configuration, statistics and quorum state. Immutable.
@@ -169,6 +170,26 @@ public record EngineState(
         return links;
     }
 
+    private String linksInUse(final int nodeId) {
+        return peerLinks(nodeId).stream()
+                .filter(link -> link.isConnected() && link.quality("in_use") != 0)
+                .map(link -> "link " + link.number)
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Returns a line about the links that carry this node's data, if it has a choice. libknet does not report them. */
+    public Optional<String> linksInUse() {
+        final Map<String, List<String>> peers = nodes().keySet().stream()
+                .filter(id -> peerLinks(id).size() > 1 && !linksInUse(id).isEmpty())
+                .collect(Collectors.groupingBy(
+                        id -> linksInUse(id), TreeMap::new, Collectors.mapping(this::label, Collectors.toList())));
+        return peers.entrySet().stream()
+                .map(used -> used.getKey() + " to "
+                        + (peers.size() == 1 ? "all reachable peers" : TerminalText.someOf(used.getValue())))
+                .reduce((one, other) -> one + "; " + other)
+                .map(links -> "In use from this node: " + links);
+    }
+
     /** Returns sentences about the present and past degradations and MTU black holes of the links to a node. */
     public List<String> linkFindings(final int nodeId) {
         return links(nodeId).stream().flatMap(link -> link.findings().stream()).toList();
@@ -228,11 +249,7 @@ public record EngineState(
 
         /** Returns the figures of a link that {@link #isDegraded}, and the links that the engine sends on. */
         public String degradation() {
-            final String used = state.links(nodeId).stream()
-                    .filter(link -> link.quality("in_use") != 0)
-                    .map(link -> "link " + link.number)
-                    .collect(Collectors.joining(", "));
-            return name() + " is degraded: " + figures() + ". Sending on " + used + '.';
+            return name() + " is degraded: " + figures() + ". Sending on " + state.linksInUse(nodeId) + '.';
         }
 
         /** Returns one sentence for each kind of trouble that the engine has found on this link. */

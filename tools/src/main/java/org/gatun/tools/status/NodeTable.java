@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -12,6 +13,7 @@ import java.util.stream.Collectors;
 import org.gatun.engine.transport.LinkReport;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.LinkMatrix;
+import org.gatun.tools.observe.LinkProblems;
 import org.gatun.tools.text.TerminalText;
 
 /**
@@ -51,6 +53,10 @@ public final class NodeTable {
         if (!matrix.numbers().isEmpty()) {
             rows = fits(rows, width) ? rows : table.symbols(" ");
             rows = fits(rows, width) ? rows : table.symbols("");
+            state.linksInUse().stream()
+                    .flatMap(line -> TerminalText.wrap(TerminalText.printable(line), width))
+                    .map(line -> ScreenRow.plain("%s", line))
+                    .forEach(rows::add);
             table.addDegraded(rows, width);
         }
         return rows;
@@ -93,6 +99,7 @@ public final class NodeTable {
 
     private List<ScreenRow> symbols(final String gap) {
         final List<ScreenRow> rows = new ArrayList<>();
+        final Set<Integer> suspects = new LinkProblems(state, matrix).suspects();
         // The ids of the columns read downwards.
         for (int i = 0; i < idWidth; i++) {
             final int digit = i;
@@ -110,22 +117,22 @@ public final class NodeTable {
                             columns(to -> gap + (to == from ? '-' : symbol(matrix.links(from, to)))),
                             millis(highest(from, LinkReport::rttUs)),
                             percent(highest(from, LinkReport::lossPercent)));
-            rows.add(row(from, text, matrix.entries(from).anyMatch(this::isFaulty)));
+            rows.add(row(from, text, suspects.contains(from)));
         }
-        rows.add(ScreenRow.plain("Worst link from row to column:  . up  ! DEGRADED  X DOWN  ? " + UNKNOWN));
+        rows.add(ScreenRow.plain("Row to column:  . up  o up, but a link DOWN  ! DEGRADED  X all DOWN  ? " + UNKNOWN));
         return rows;
     }
 
     private static char symbol(final List<LinkReport> links) {
-        return links.stream()
-                .map(LinkReport::state)
-                .max(Comparator.naturalOrder())
-                .map(worst -> switch (worst) {
-                    case UP -> '.';
-                    case DEGRADED -> '!';
-                    case DOWN -> 'X';
-                })
-                .orElse('?');
+        final List<LinkReport.State> states =
+                links.stream().map(LinkReport::state).toList();
+        if (states.contains(LinkReport.State.DEGRADED)) {
+            return '!';
+        }
+        if (states.contains(LinkReport.State.DOWN)) {
+            return states.contains(LinkReport.State.UP) ? 'o' : 'X';
+        }
+        return states.isEmpty() ? '?' : '.';
     }
 
     private long highest(final int from, final ToLongFunction<LinkReport> figure) {

@@ -1,6 +1,7 @@
 package org.gatun.tools.status;
 
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,8 +14,10 @@ import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.LinkMatrix;
+import org.gatun.tools.observe.LinkProblems;
 import org.gatun.tools.observe.ProcessGroup;
 import org.gatun.tools.observe.Protection;
+import org.gatun.tools.observe.QuorumDevice;
 import org.gatun.tools.text.Json;
 
 /** Builds the JSON document of {@code gatun status --json} and the status page. Stateless. */
@@ -23,9 +26,18 @@ public final class StatusJson {
 
     private StatusJson() {}
 
-    /** Returns the document with the health alone, as for an engine whose state could not be read. */
+    /** Returns the document with the health alone. */
     public static String of(final ClusterHealth health) {
         return health(health).toString();
+    }
+
+    /** Returns the document for an engine whose state could not be read. */
+    public static String of(final ClusterHealth health, final HostIdentity identity, final Instant now) {
+        return health(health)
+                .put("now", now)
+                .put("cluster", identity.cluster())
+                .put("host", identity.host())
+                .toString();
     }
 
     /** Returns the document for a snapshot. */
@@ -37,17 +49,20 @@ public final class StatusJson {
         final Optional<Protection> protection = Protection.ofRing(state);
         final Set<Integer> nodeIds = state.nodes().keySet();
         final LinkMatrix matrix = new LinkMatrix(state);
+        final Set<Integer> suspects = suspects(health, state, matrix);
         return health(health)
                 .put("now", now)
                 .put("cluster", state.text("totem.cluster_name"))
                 .put("ring", state.ring().map(RingId::toString).orElse(""))
                 .put("quorate", state.isQuorate())
                 .put("votes", state.localVotes().map(StatusJson::votes))
+                .put("quorum_device", QuorumDevice.of(state).map(StatusJson::device))
                 .put("protection", protection.map(Protection::id))
                 .put("forward_secrecy", protection.map(Protection::hasForwardSecrecy))
                 .put("replay_protection", protection.map(Protection::hasForwardSecrecy))
-                .put("nodes", nodeIds.stream().map(id -> node(state, matrix, id)))
+                .put("nodes", nodeIds.stream().map(id -> node(state, matrix, id).put("suspect", suspects.contains(id))))
                 .put("groups", ProcessGroup.of(state).stream().map(StatusJson::group))
+                .put("links_in_use", state.linksInUse())
                 .put("link_findings", nodeIds.stream().flatMap(id -> state.linkFindings(id).stream()))
                 .put("changes", changes.stream().map(StatusJson::change))
                 .toString();
@@ -66,6 +81,23 @@ public final class StatusJson {
                 .put("unknown_links", health.unknownLinks());
     }
 
+    /** Returns the nodes that a problem singles out. The others at most suffer from a fault elsewhere. */
+    private static Set<Integer> suspects(final ClusterHealth health, final EngineState state, final LinkMatrix matrix) {
+        final Set<Integer> suspects = new HashSet<>(new LinkProblems(state, matrix).suspects());
+        health.problems().stream()
+                .filter(problem -> !problem.id().matches("link-.*|arbiter-unreachable"))
+                .filter(problem -> !problem.nodes().containsAll(state.members()))
+                .forEach(problem -> suspects.addAll(problem.nodes()));
+        return suspects;
+    }
+
+    private static Json device(final QuorumDevice device) {
+        return new Json()
+                .put("votes", device.votes())
+                .put("arbiter", device.arbiter())
+                .put("connected", device.isConnected());
+    }
+
     private static Json votes(final VoteQuorumInfo votes) {
         return new Json()
                 .put("total", votes.totalVotes())
@@ -82,6 +114,8 @@ public final class StatusJson {
                 .put("name", state.nodes().get(id))
                 .put("local", id == state.localNodeId())
                 .put("member", state.members().contains(id))
+                .put("votes", Optional.ofNullable(state.votes().get(id)).map(VoteQuorumInfo::votes))
+                .put("quorum_device", QuorumDevice.of(state).flatMap(device -> device.vote(id)))
                 .put("links", links)
                 .put("protection", Protection.ofPeer(state, id).map(Protection::id));
     }
@@ -109,7 +143,7 @@ public final class StatusJson {
                         "members",
                         group.members().stream()
                                 .map(member ->
-                                        new Json().put("node", member.nodeId()).put("pid", member.pid())));
+                                        new Json().put("node", member.nodeId()).put("pid", ProcessGroup.pid(member))));
     }
 
     private static Json change(final RecentChanges.Change change) {

@@ -9,6 +9,7 @@ import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.LinkMatrix;
 import org.gatun.tools.observe.ProcessGroup;
 import org.gatun.tools.observe.Protection;
+import org.gatun.tools.observe.QuorumDevice;
 import org.gatun.tools.text.TerminalText;
 import org.gatun.tools.why.NodeIdFormat;
 
@@ -28,9 +29,16 @@ public final class StatusText {
                 .toList();
     }
 
+    /** Returns the lines for an engine whose state could not be read. */
+    public static List<String> of(final ClusterHealth health, final HostIdentity identity) {
+        final List<String> lines = new ArrayList<>(problems(health));
+        lines.add(identity.line());
+        return lines;
+    }
+
     /**
      * Returns the problems, a summary, the nodes and their links, the groups, and the last changes that fit on the
-     * screen.
+     * screen, but at least one.
      */
     public static List<String> of(
             final ClusterHealth health,
@@ -45,6 +53,7 @@ public final class StatusText {
         lines.add("Cluster " + (cluster.isEmpty() ? "without a name" : cluster)
                 + state.ring().map(ring -> ", ring " + ring).orElse("") + ", as seen from "
                 + state.label(state.localNodeId()));
+        QuorumDevice.of(state).ifPresent(device -> lines.add(device.summary()));
         NodeTable.of(state, new LinkMatrix(state), width).forEach(row -> lines.add(row.text()));
         addProtection(lines, state);
         final List<ProcessGroup> groups = ProcessGroup.of(state);
@@ -54,14 +63,15 @@ public final class StatusText {
         if (groups.size() > MAX_GROUPS) {
             lines.add("and " + (groups.size() - MAX_GROUPS) + " more (all groups: gatun top --once)");
         }
-        if (!changes.isEmpty() && lines.size() < HEIGHT) {
+        if (!changes.isEmpty()) {
             lines.add("Recent membership changes (details: gatun why)");
         }
-        int rows = lines.size();
+        final int first = lines.size();
+        int rows = first;
         for (final String change : RecentChanges.lines(changes)) {
             // The terminal wraps a long line.
             rows += Math.ceilDiv(change.length(), width);
-            if (rows <= HEIGHT) {
+            if (rows <= HEIGHT || lines.size() == first) {
                 lines.add(change);
             }
         }

@@ -19,7 +19,9 @@ import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.LinkMatrix;
 import org.gatun.tools.observe.ProcessGroup;
+import org.gatun.tools.observe.QuorumDevice;
 import org.gatun.tools.status.GroupTable;
+import org.gatun.tools.status.HostIdentity;
 import org.gatun.tools.status.NodeTable;
 import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.status.ScreenRow;
@@ -73,15 +75,17 @@ public final class TopView {
     }
 
     /** Renders the screen for an engine whose state could not be read. */
-    public static List<ScreenRow> of(final ClusterHealth health, final Instant time, final int width) {
+    public static List<ScreenRow> of(
+            final ClusterHealth health, final HostIdentity identity, final Instant time, final int width) {
         final List<ScreenRow> rows = new ArrayList<>(problems(health, width));
-        rows.addFirst(ScreenRow.title(health.severity(), TIME.format(time)));
+        rows.addFirst(ScreenRow.title(health.severity(), TIME.format(time) + ' ' + identity.line()));
         return rows;
     }
 
     private static List<ScreenRow> problems(final ClusterHealth health, final int width) {
         return health.problems().stream()
-                .map(problem -> new ScreenRow(TerminalText.fit(problem.text(), width), ScreenRow.Style.BAD))
+                .flatMap(problem -> TerminalText.wrap(printable(problem.text()), width))
+                .map(line -> new ScreenRow(line, ScreenRow.Style.BAD))
                 .toList();
     }
 
@@ -97,6 +101,7 @@ public final class TopView {
                         Integer.toUnsignedString(now.localNodeId()),
                         now.ring().map(RingId::toString).orElse("?"))));
         rows.add(ScreenRow.plain("%s", now.summary()).withStyle(!now.isQuorate()));
+        QuorumDevice.of(now).ifPresent(device -> rows.add(ScreenRow.plain("%s", printable(device.summary()))));
         rows.addAll(problems(health, width));
         health.caveat().ifPresent(caveat -> rows.add(ScreenRow.plain("%s: C corosync, or no reply", caveat)));
     }

@@ -7,7 +7,7 @@ const NODE_RADIUS = 17;
 const LINE_HEIGHT = 20;
 const MAX_LABEL_LENGTH = 24;
 const MAX_ID_IN_CIRCLE = 99;
-// Above this many nodes, the ring shows only faulty links, and the matrices show symbols.
+// Above this many nodes, the ring shows only the faulty links of suspect nodes, and the matrices show symbols.
 const MAX_DETAILED_NODES = 8;
 // The states of a link, the best first.
 const SYMBOLS = {UP: '·', DEGRADED: '!', DOWN: 'X', UNKNOWN: '?'};
@@ -83,13 +83,27 @@ function worseEnd(a, b, number) {
   return [findLink(a, b, number), findLink(b, a, number)].reduce((one, other) => rank(other) > rank(one) ? other : one);
 }
 
+// A link that is down only costs redundancy while another one connects its nodes.
+function isRedundant(link, siblings) {
+  return link.state === 'DOWN' && siblings.some(other => other && other.state !== 'DOWN');
+}
+
+function linkClass(link, siblings) {
+  return link.state + (isRedundant(link, siblings) ? ' redundant' : '');
+}
+
+function plural(count, noun) {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
 function nodeLabel(node) {
   return node.name ? `${abbreviate(node.name)} (${node.id})` : 'node ' + node.id;
 }
 
 // Links to one node run side by side, and bend towards the centre to clear the nodes in between.
-function drawLink(svg, from, to, link, index, count) {
-  const shift = NODE_RADIUS * ((index + 0.5) / count - 0.5);
+function drawLink(svg, from, to, links, index) {
+  const link = links[index];
+  const shift = NODE_RADIUS * ((index + 0.5) / links.length - 0.5);
   const beside = (point, sign) => {
     const scale = sign * shift / Math.hypot(point.x, point.y);
     return {x: -point.y * scale, y: point.x * scale};
@@ -100,9 +114,35 @@ function drawLink(svg, from, to, link, index, count) {
   const edge = 1 - (NODE_RADIUS - 1) / Math.hypot(from.x, from.y);
   const path = draw(svg, 'path', {
     d: `M ${at(from, edge, start)} C ${at(from, 0.4, start)} ${at(to, 0.4, end)} ${at(to, edge, end)}`,
-    class: 'link ' + link.state,
+    class: 'link ' + linkClass(link, links),
   });
   draw(path, 'title', {}, 'link ' + link.number + ': ' + linkText(link));
+}
+
+function arbiterState(state) {
+  const {connected} = state.quorum_device;
+  if (connected === false) {
+    return {text: 'NOT CONNECTED', style: 'missing'};
+  }
+  return connected ? {text: 'connected', style: ''} : {text: 'UNKNOWN', style: 'unknown'};
+}
+
+// The arbiter is no member, so it is outside the ring. Only a pair leaves space for lines to it.
+function drawArbiter(svg, state, places, labels) {
+  const isPair = places.length === 2;
+  const at = isPair ? {x: 190, y: 0} : {x: 0, y: Math.max(-places[0].y, ...labels.map(label => label.y)) + 50};
+  if (isPair) {
+    state.nodes.forEach((node, index) => {
+      const {y} = places[index];
+      if (node.quorum_device) {
+        const d = `M ${NODE_RADIUS} ${y} Q ${at.x} ${y} ${at.x} ${Math.sign(y) * NODE_RADIUS}`;
+        draw(svg, 'path', {d, class: 'link ' + (node.quorum_device === 'VOTING' ? 'UP' : 'DOWN')});
+      }
+    });
+  }
+  const group = draw(svg, 'g', {class: 'node ' + arbiterState(state).style});
+  draw(group, 'rect', {class: 'shape', x: at.x - NODE_RADIUS, y: at.y - NODE_RADIUS, width: 2 * NODE_RADIUS, height: 2 * NODE_RADIUS, rx: 4});
+  draw(group, 'text', {x: at.x + NODE_RADIUS + 8, y: at.y}, abbreviate(state.quorum_device.arbiter ?? 'quorum device'));
 }
 
 function drawRing(state) {
@@ -114,20 +154,24 @@ function drawRing(state) {
   svg.replaceChildren();
   draw(svg, 'circle', {r: radius, class: 'circle'});
   const numbers = linkNumbers(state);
-  state.nodes.forEach((a, from) => state.nodes.slice(0, from).forEach((b, to) => numbers.forEach((number, index) => {
-    const link = worseEnd(a, b, number);
-    if (link && (count <= MAX_DETAILED_NODES || link.state !== 'UP')) {
-      drawLink(svg, places[from], places[to], link, index, numbers.length);
-    }
-  })));
+  state.nodes.forEach((a, from) => state.nodes.slice(0, from).forEach((b, to) => {
+    const links = numbers.map(number => worseEnd(a, b, number));
+    links.forEach((link, index) => {
+      if (link && (count <= MAX_DETAILED_NODES || link.state !== 'UP' && (a.suspect || b.suspect))) {
+        drawLink(svg, places[from], places[to], links, index);
+      }
+    });
+  }));
+  if (state.quorum_device) {
+    drawArbiter(svg, state, places, labels);
+  }
   // Healthy links must not cover faulty ones.
   svg.append(...svg.querySelectorAll('.DOWN, .DEGRADED'));
   state.nodes.forEach((node, index) => {
-    const isAffected = state.problems.some(problem => problem.nodes.includes(node.id));
     const isUnknown = state.unknown_links.includes(node.id);
-    const group = draw(svg, 'g', {class: 'node' + (node.local ? ' here' : '') + (!node.member ? ' missing' : isAffected ? ' affected' : isUnknown ? ' unknown' : '')});
+    const group = draw(svg, 'g', {class: 'node' + (node.local ? ' here' : '') + (!node.member ? ' missing' : node.suspect ? ' suspect' : isUnknown ? ' unknown' : '')});
     const label = labels[index];
-    draw(group, 'circle', {cx: places[index].x, cy: places[index].y, r: NODE_RADIUS});
+    draw(group, 'circle', {class: 'shape', cx: places[index].x, cy: places[index].y, r: NODE_RADIUS});
     if (node.id <= MAX_ID_IN_CIRCLE) {
       draw(group, 'text', {class: 'id', ...places[index]}, node.id);
     }
@@ -144,10 +188,29 @@ function fillTable(table, headings, rows) {
 }
 
 function listNodes(state) {
-  fillTable(document.getElementById('nodes'), ['Node', 'Name', 'State'], state.nodes.map(node => {
-    const role = node.local ? 'local' : node.member ? 'member' : 'MISSING';
-    return [element('td', node.id), element('td', node.name), element('td', role, role)];
-  }));
+  const device = state.quorum_device;
+  const cell = text => element('td', text ?? '');
+  const stateCell = text => element('td', text, /^(MISSING|NOT )/.test(text) ? 'bad' : '');
+  const rows = state.nodes.map(node => [
+    cell(node.id), cell(node.name), stateCell(node.local ? 'local' : node.member ? 'member' : 'MISSING'), cell(node.votes),
+    ...device ? [stateCell(node.quorum_device === 'VOTING' ? 'voting' : node.quorum_device?.replace('_', ' ') ?? '')] : [],
+  ]);
+  if (device) {
+    const isCast = state.nodes.some(node => node.local && node.quorum_device === 'VOTING');
+    const votes = isCast ? device.votes : '0 of ' + device.votes;
+    rows.push([cell('Arbiter'), cell(device.arbiter), stateCell(arbiterState(state).text), cell(votes), cell()]);
+  }
+  fillTable(document.getElementById('nodes'), ['Node', 'Name', 'State', 'Votes', ...device ? ['Quorum device'] : []], rows);
+  document.getElementById('arbiter-key').hidden = !device;
+}
+
+function votesText({votes, quorate}) {
+  if (!votes) {
+    return '';
+  }
+  const spare = votes.total - votes.quorum;
+  const margin = !quorate ? 'no quorum' : spare > 0 ? spare + ' to spare' : 'none to spare';
+  return `${plural(votes.total, 'vote')} of ${votes.expected}, ${votes.quorum} needed: ${margin}`;
 }
 
 function matrix(nodes, number, isCompact) {
@@ -157,7 +220,9 @@ function matrix(nodes, number, isCompact) {
     }
     const link = findLink(from, to, number) ?? {state: 'UNKNOWN'};
     const title = `${nodeLabel(from)} to ${nodeLabel(to)}: ${linkText(link)}`;
-    return Object.assign(element('td', isCompact ? SYMBOLS[link.state] : linkText(link), link.state), {title});
+    const siblings = from.links.filter(other => other.to === to.id);
+    const symbol = isRedundant(link, siblings) ? 'o' : SYMBOLS[link.state];
+    return Object.assign(element('td', isCompact ? symbol : linkText(link), linkClass(link, siblings)), {title});
   };
   const worst = node => {
     const highest = name => node.links.filter(link => link.number === number)
@@ -174,8 +239,9 @@ function showLinks(state) {
   const numbers = linkNumbers(state);
   const isCompact = state.nodes.length > MAX_DETAILED_NODES;
   document.getElementById('network').hidden = numbers.length === 0;
+  document.getElementById('used').textContent = state.links_in_use ?? '';
   document.getElementById('legend').textContent = 'From row to column: ' + (isCompact
-    ? '· up, ! DEGRADED, X DOWN, ? UNKNOWN. Point at a cell for its round trip and ping loss.'
+    ? '· up, ! DEGRADED, o DOWN but another link works, X DOWN with no link left, ? UNKNOWN. Point at a cell for its round trip and ping loss.'
     : 'round trip and ping loss.');
   document.getElementById('matrices').replaceChildren(...numbers.map(number => matrix(state.nodes, number, isCompact)));
   document.getElementById('links').replaceChildren(...state.link_findings.map(text => element('p', text)));
@@ -186,7 +252,7 @@ function listGroups(state) {
   const headings = ['Group', 'Messages/s', 'Bytes/s', 'Members', 'Node:process'];
   fillTable(document.getElementById('groups'), headings, state.groups.map(group => [
     group.name, rate(group.messages_per_second), rate(group.bytes_per_second), group.members.length,
-    group.members.map(member => member.node + ':' + member.pid).join(' '),
+    group.members.map(member => member.node + ':' + (member.pid ?? 'mailbox')).join(' '),
   ].map(text => element('td', text))));
 }
 
@@ -224,16 +290,34 @@ function listChanges(state) {
   }));
 }
 
+function duration(ms) {
+  const seconds = Math.max(0, ms / 1000);
+  const [size, unit] = [[86400, 'days'], [3600, 'h'], [60, 'min']].find(([size]) => seconds >= 2 * size) ?? [1, 's'];
+  return Math.floor(seconds / size) + ' ' + unit;
+}
+
+// Both times are the server's, so the age does not depend on the browser's clock.
+function problemItem(problem, now) {
+  const item = element('li', problem.text);
+  const at = problem.since ?? problem.first_seen;
+  if (at) {
+    const age = duration(Date.parse(now) - Date.parse(at));
+    item.append(element('time', `${problem.since ? 'since' : 'at least since'} ${new Date(at).toLocaleString()} (${age})`));
+  }
+  return item;
+}
+
 function show(state) {
   const title = document.getElementById('title');
   const details = document.getElementById('details');
-  title.textContent = state.cluster || title.textContent;
+  const host = state.host ?? state.nodes?.find(node => node.local)?.name;
+  title.textContent = [state.cluster, host].filter(Boolean).join(' on ') || title.textContent;
   document.title = state.status + ': ' + title.textContent;
   document.getElementById('health').className = state.status;
   const unknown = state.unknown_links?.length;
   document.getElementById('status').textContent =
-    state.status + (unknown ? `; links of ${unknown} ${unknown === 1 ? 'node' : 'nodes'} UNKNOWN` : '');
-  document.getElementById('problems').replaceChildren(...state.problems.map(problem => element('li', problem.text)));
+    state.status + (unknown ? `; links of ${plural(unknown, 'node')} UNKNOWN` : '');
+  document.getElementById('problems').replaceChildren(...state.problems.map(problem => problemItem(problem, state.now)));
   details.classList.toggle('stale', !state.nodes);
   if (!state.nodes) {
     document.getElementById('state').textContent = 'Last known state:';
@@ -243,6 +327,7 @@ function show(state) {
   const members = state.nodes.filter(node => node.member).length + ' of ' + state.nodes.length + ' nodes';
   const summary = state.ring ? `Ring ${state.ring}, ${members}, ${state.quorate ? 'quorate' : 'no quorum'}` : members;
   document.getElementById('state').textContent = `${summary}. As seen from node ${state.nodes.find(node => node.local)?.id ?? '?'}.`;
+  document.getElementById('votes').textContent = votesText(state);
   drawRing(state);
   listNodes(state);
   showLinks(state);

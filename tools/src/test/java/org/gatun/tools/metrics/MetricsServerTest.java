@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,13 @@ class MetricsServerTest {
             assertTrue(metrics.getContentType().startsWith("application/openmetrics-text"), metrics::getContentType);
             final String text = new String(metrics.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertTrue(text.contains("\ncorosync_up 0.0\n") && text.endsWith("# EOF\n"), text);
+            assertTrue(
+                    text.contains(
+                            "\ncorosync_health_problem{id=\"engine-down\",nodes=\"\",severity=\"critical\"} 1.0\n"),
+                    text);
+            final String page = new String(
+                    request(server, "GET", "/ring.json").getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertTrue(page.contains("\"host\":\"" + HostResolver.ofSystem().nodeName() + '"'), page);
             assertTrue(log.remove().startsWith("cannot connect to the engine: "));
             assertEquals(200, request(server, "HEAD", "/metrics").getResponseCode());
             final HttpURLConnection health = request(server, "GET", "/health");

@@ -8,8 +8,10 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
@@ -75,6 +77,60 @@ class ClusterHealthTest {
                 "WARNING: link 0 is DEGRADED between n1 (1) and n5 (5). Repair it, or move other traffic off it");
     }
 
+    /** Lets all members report two links to each other. The predicate gets a pair of nodes and a link number. */
+    private void reportDown(final BiPredicate<List<Integer>, Integer> isDown) {
+        for (final int from : state.members()) {
+            final StringBuilder links = new StringBuilder();
+            for (final int to : state.members()) {
+                for (int link = 0; link < 2; link++) {
+                    links.append(
+                            to + ":" + link + (isDown.test(List.of(from, to), link) ? ":DOWN:-1:-1 " : ":UP:250:0 "));
+                }
+            }
+            report(from, links.toString());
+        }
+    }
+
+    private Set<Integer> suspects() {
+        return new LinkProblems(state, new LinkMatrix(state)).suspects();
+    }
+
+    private String screen() {
+        return String.join("\n", StatusText.of(ClusterHealth.of(state), state, List.of(), 80));
+    }
+
+    @Test
+    void shouldTellADeadSwitchFromAnOutage() {
+        reportDown((_, link) -> link == 0);
+        assertProblems(
+                1,
+                "WARNING: link 0 is DOWN between all 16 members, but another link still connects them. Check its switch");
+        assertEquals(Set.of(), suspects());
+        assertTrue(screen().contains(" -" + " o".repeat(15)), this::screen);
+        reportDown((pair, link) -> link == 0 || pair.containsAll(List.of(2, 3)));
+        assertProblems(
+                1,
+                "WARNING: all links are DOWN between n2 (2) and n3 (3)",
+                "WARNING: link 0 is DOWN between all 16 members. Check its switch");
+        assertEquals(Set.of(2, 3), suspects());
+        assertTrue(screen().contains(" o - X o "), this::screen);
+    }
+
+    @Test
+    void shouldSuspectOnlyTheNodesWithDeadPorts() {
+        reportDown((pair, link) -> link == 0 ? pair.contains(4) || pair.contains(5) : pair.contains(9));
+        assertEquals(Set.of(4, 5, 9), suspects());
+    }
+
+    @Test
+    void shouldNameTheLinksInUse() {
+        assertEquals(Optional.empty(), state.linksInUse());
+        state.members().forEach(id -> set("engine.node" + id + ".link" + (id == 3 ? 1 : 0) + ".in_use", 1));
+        assertEquals(
+                Optional.of("In use from this node: link 0 to n2 (2), n4 (4), n5 (5) and 11 more; link 1 to n3 (3)"),
+                state.linksInUse());
+    }
+
     private void report(final int nodeId, final String links) {
         state.statistics().put(MemberReport.LINKS.key(nodeId), CmapValue.ofString(links));
     }
@@ -87,7 +143,7 @@ class ClusterHealthTest {
         assertProblems(
                 1,
                 "WARNING: link 1 is DOWN between n2 (2) and n3 (3)",
-                "WARNING: link 0 is DEGRADED between nodes 2<->4, 5<->6. Repair it, or move other traffic off it");
+                "WARNING: link 0 is DEGRADED between n2 (2) and n4 (4), n5 (5) and n6 (6). Repair it, or move other traffic off it");
         assertEquals(
                 List.of(2, 3), ClusterHealth.of(state).problems().getFirst().nodes());
     }
@@ -241,7 +297,7 @@ class ClusterHealthTest {
     }
 
     @Test
-    void shouldFitSixteenNodesOnOneScreenWithoutControlCharacters() {
+    void shouldFitSixteenNodesOnOneScreenAndAddOnlyTheLastChange() {
         state.settings().put("nodelist.node.2.name", CmapValue.ofString("%s\u001b[2J\n"));
         state.members().remove(2);
         final List<String> lines = StatusText.of(
@@ -249,7 +305,13 @@ class ClusterHealthTest {
                 state,
                 Collections.nCopies(32, new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), "word ".repeat(40))),
                 80);
-        assertTrue(lines.size() < 24 && lines.stream().allMatch(line -> line.matches("[ -~]{1,80}")), lines::toString);
+        assertTrue(
+                lines.get(lines.size() - 2).startsWith("Recent ")
+                        && lines.getLast().endsWith(" word"),
+                lines::toString);
+        final List<String> screen = lines.subList(0, lines.size() - 2);
+        assertTrue(
+                screen.size() < 24 && screen.stream().allMatch(line -> line.matches("[ -~]{1,80}")), lines::toString);
     }
 
     @Test

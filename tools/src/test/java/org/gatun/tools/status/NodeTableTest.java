@@ -59,14 +59,14 @@ class NodeTableTest {
                                                    11111111112222222222333
             NODE  NAME            STATE   12345678901234567890123456789012  MAX ms LOSS
                1  hypervi~.com-1  local   -...............................    12.3   2%
-               2  hypervi~.com-2  member  !-X.............................     300  41%
+               2  hypervi~.com-2  member  !-o.............................     300  41%
                3  hypervi~.com-3  member  ??-?????????????????????????????""", String.join("\n", lines.subList(0, 5)));
         assertTrue(lines.stream().allMatch(line -> line.length() <= 80), lines::toString);
     }
 
     @Test
     void shouldShowMoreDetailInAWiderTerminal() {
-        assertTrue(table(8, "n", 80).get(2).contains(" ! - X . "));
+        assertTrue(table(8, "n", 80).get(2).contains(" ! - o . "));
         assertTrue(table(8, "n", 110).get(3).contains(" DEGRADED        -  0.25 0% "));
     }
 }

@@ -171,7 +171,8 @@ public final class JournalEntry {
     }
 
     static String sanitize(final String text) {
-        final char[] chars = text.substring(0, Math.min(text.length(), TEXT_MAX)).toCharArray();
+        final char[] chars =
+                text.substring(0, Math.min(text.length(), TEXT_MAX)).toCharArray();
         for (int i = 0; i < chars.length; i++) {
             chars[i] = chars[i] == ';' ? ',' : chars[i] < ' ' || chars[i] > '~' || chars[i] == '|' ? '?' : chars[i];
         }
