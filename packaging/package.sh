@@ -61,6 +61,9 @@ build_tree() {
   sed -i '1{/^#!/d}' "$share/bash-completion/completions/gatun"
   cp "$here/copyright" "$share/doc/gatun"
   "$here/sbom.sh" "$image" "$version" >"$share/doc/gatun/sbom.cdx.json"
+  # TuneD has read its profiles from profiles/ only since 2.23.
+  mkdir "$tree/usr/lib/tuned/gatun"
+  ln -s ../profiles/gatun/tuned.conf "$tree/usr/lib/tuned/gatun"
 
   mkdir -p "$tree"/usr/{bin,sbin} "$standalone"/{bin,sbin,share/man/man{5,7,8}}
   ln -sr "$home/bin/gatun" "$tree/usr/bin"
@@ -157,6 +160,7 @@ build_tar() {
   local name=gatun-$version file=$directory/gatun-$version-linux-$machine.$tar_suffix
   cp -al "$tree/usr/lib/gatun" "$work/$name"
   cp -al "$tree/usr/share" "$work/$name"
+  cp -al "$tree/usr/lib/tuned/profiles" "$work/$name/share/tuned"
   rm "$work/$name/lib/package-hook"
   install -D -m 644 -t "$work/$name/share/selinux" "$here/rpm/gatun.cil"
   cp -R "$here/licenses" "$work/$name/share/doc/gatun"

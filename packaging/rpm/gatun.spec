@@ -21,6 +21,7 @@ License: BSD-3-Clause AND GPL-2.0-only WITH Classpath-exception-2.0 AND Apache-2
 Provides: corosync = %{corosync_version}
 Requires: bash, coreutils, findutils, gawk, grep, sed, util-linux
 Recommends: logrotate
+Suggests: tuned
 
 %description
 Gatun is a drop-in replacement for corosync. It runs in mixed clusters with
@@ -74,6 +75,7 @@ fi
 /usr/lib/systemd/system/gatun-metrics.service
 /usr/lib/systemd/system/gatun-store@.service
 /usr/lib/sysusers.d/gatun.conf
+/usr/lib/tuned
 /usr/share/bash-completion/completions/*
 %dir /usr/share/doc/gatun
 %license /usr/share/doc/gatun/copyright

@@ -18,9 +18,6 @@ class AdministratorPagesTest {
     static final String RUNS_GATUN = "readlink /proc/$(systemctl show -P MainPID corosync)/exe | grep /lib/runtime/";
 
     private static final String BOTH_ONLINE = "crm_mon -1 | grep -F 'Online: [ alpha beta ]'";
-    /** Mounts a file over a sysctl, because the test hosts cannot change real kernel settings. */
-    private static final String FAKE_SYSCTL =
-            "echo 1 >/run/timers && mount --bind /run/timers /proc/sys/kernel/timer_migration";
 
     @BeforeAll
     static void require() {
@@ -49,7 +46,6 @@ class AdministratorPagesTest {
             hosts.await("beta", BOTH_ONLINE);
             hosts.run("gamma", RUNS_GATUN);
             hosts.follow("OPERATE.md");
-            hosts.run("alpha", FAKE_SYSCTL);
             List.of("TUNE.md", "TROUBLESHOOTING.md", "METRICS.md", "MESSAGES.md")
                     .forEach(hosts::follow);
             final String votes = hosts.run("beta", "corosync-quorumtool");

@@ -110,7 +110,7 @@ final class DocExampleHosts implements AutoCloseable {
     /** Executes all steps of a documentation page in order. */
     void follow(final String page) {
         DocStep.of(page).stream()
-                .filter(step -> !step.has("move") && !step.has("store"))
+                .filter(step -> !step.has("move") && !step.has("store") && !step.has("guest"))
                 .forEach(this::follow);
     }
 

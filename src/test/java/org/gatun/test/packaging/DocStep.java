@@ -19,6 +19,7 @@ import org.gatun.test.hosts.CheckoutPaths;
  * <li>{@code sh soon}: retry the commands until they succeed.
  * <li>{@code sh move}: run on each node of {@link AddressChangePageTest}, not on the example hosts.
  * <li>{@code sh store}: run by {@link StoreServiceTest}, in which all three nodes have the package.
+ * <li>{@code sh guest}: run by {@code TunedProfileTest} in a QEMU guest, because the commands change kernel settings.
  * <li>{@code sh checkout}: run in a checkout of Gatun.
  * <li>{@code text /FILE}, or another language: the file's new content; for {@code corosync.conf}, only the changed
  * sections.
@@ -28,12 +29,12 @@ import org.gatun.test.hosts.CheckoutPaths;
  * @param line the line at which the block starts
  * @param tags the block's language and tags
  */
-record DocStep(String page, int line, List<String> tags, String text) {
+public record DocStep(String page, int line, List<String> tags, String text) {
     private static final Pattern BLOCK =
             Pattern.compile("^( *)```(\\w+)((?: \\S+)*)\\n(.*?)\\n\\1```$", Pattern.MULTILINE | Pattern.DOTALL);
 
     /** Returns the steps of a page in order. */
-    static List<DocStep> of(final String page) {
+    public static List<DocStep> of(final String page) {
         final String text;
         try {
             text = Files.readString(CheckoutPaths.root().resolve("docs").resolve(page));
@@ -55,7 +56,7 @@ record DocStep(String page, int line, List<String> tags, String text) {
                 block.group(4).stripIndent() + '\n');
     }
 
-    boolean has(final String tag) {
+    public boolean has(final String tag) {
         return tags.contains(tag);
     }
 

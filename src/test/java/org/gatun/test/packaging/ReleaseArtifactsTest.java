@@ -69,6 +69,16 @@ class ReleaseArtifactsTest {
         }
     }
 
+    /** TuneD 2.23 moved the directory of the profiles. */
+    @Test
+    void shouldIncludeTheProfileForOldAndNewTuned() {
+        for (final String files : List.of(run("rpm -qlp gatun-*.rpm"), run("dpkg-deb -c gatun_*.deb"))) {
+            assertTrue(files.contains("/usr/lib/tuned/gatun/tuned.conf"), files);
+            assertTrue(files.contains("/usr/lib/tuned/profiles/gatun/tuned.conf"), files);
+        }
+        run("tar -xOf gatun-*-linux-*.tar --wildcards '*/share/tuned/gatun/tuned.conf' | grep ^summary=");
+    }
+
     @Test
     void shouldListAllArtifactsAndJars() {
         assertEquals(run("printf '%s: OK\\n' gatun* | sort"), run("sha256sum --check SHA256SUMS | sort"));
@@ -143,6 +153,7 @@ class ReleaseArtifactsTest {
     void shouldInstallAndUpgradeTheTarballWithoutCorosync() {
         runWithoutCorosync("""
             tar -C /opt -xf gatun-*.tar; old=$(echo /opt/gatun-*)
+            $old/bin/gatun switch --help | grep Usage:; test ! -e $drop_in
             $old/bin/gatun switch
             corosync -v | grep Gatun; grep -x StateDirectory=corosync $unit
             mv /var/lib/corosync /srv/state; ln -s /srv/state /var/lib/corosync

@@ -12,7 +12,6 @@ import org.gatun.tools.admin.ExplainTool;
 import org.gatun.tools.admin.MetricsTool;
 import org.gatun.tools.admin.StatusTool;
 import org.gatun.tools.admin.TopTool;
-import org.gatun.tools.admin.TuneTool;
 import org.gatun.tools.admin.WhyTool;
 import org.gatun.tools.cli.Tool;
 import org.gatun.tools.corosync.BlackboxTool;
@@ -70,7 +69,6 @@ public final class GatunCommand implements Runnable {
             Map.entry("metrics", MetricsTool::new),
             Map.entry("status", StatusTool::new),
             Map.entry("top", TopTool::new),
-            Map.entry("tune", TuneTool::new),
             Map.entry("why", WhyTool::new)));
 
     private GatunCommand() {}

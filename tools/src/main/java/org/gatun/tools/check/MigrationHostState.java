@@ -44,7 +44,7 @@ public record MigrationHostState(
     /**
      * Runs a program for at most ten seconds and returns its output, which is empty if the program is not installed.
      */
-    public static String output(final String... command) {
+    static String output(final String... command) {
         final List<String> all = new ArrayList<>(List.of("timeout", "10"));
         all.addAll(List.of(command));
         try {
