@@ -1,7 +1,10 @@
 package org.gatun.tools;
 
+import static org.gatun.tools.cli.Tool.C_PREFIX;
+
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
@@ -29,6 +32,7 @@ import org.gatun.tools.store.StoreCommand;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The {@code gatun} command, which is the entry point of every tool. */
 @Command(
@@ -36,6 +40,7 @@ import picocli.CommandLine.Command;
         description = "The Corosync Cluster Engine for the JVM.",
         mixinStandardHelpOptions = true,
         subcommands = {
+            HelpCommand.class,
             GatunCommand.VersionCommand.class,
             Demo.class,
             SamCommand.class,
@@ -44,11 +49,11 @@ import picocli.CommandLine.Command;
         },
         footer = {
             "",
+            "Run \"gatun COMMAND --help\" for the options of a command.",
             "The corosync tools are also available under their own names, such as corosync-cfgtool.",
             "If the engine sets gatun.ipc_name_suffix, set GATUN_IPC_NAME_SUFFIX to the same value."
         })
-public final class GatunCommand implements Runnable {
-    static final String C_PREFIX = "corosync-";
+public final class GatunCommand {
     /** The tools that have a C corosync counterpart, by name. */
     private static final Map<String, Supplier<Tool>> COROSYNC_TOOLS = new TreeMap<>(Map.ofEntries(
             Map.entry("blackbox", BlackboxTool::new),
@@ -79,19 +84,42 @@ public final class GatunCommand implements Runnable {
      */
     public static int execute(final String... args) {
         final String first = args.length == 0 ? "" : args[0];
-        if (first.equals("store")) {
-            return StoreCommand.execute(Arrays.copyOfRange(args, 1, args.length));
+        if (first.equals("store") && args.length > 1) {
+            final Optional<Tool> storeTool = StoreCommand.find(args[1]);
+            if (storeTool.isPresent()) {
+                return storeTool.get().execute("gatun store " + args[1], Arrays.copyOfRange(args, 2, args.length));
+            }
         }
         final boolean isCorosyncName = first.startsWith(C_PREFIX);
         final Supplier<Tool> tool = isCorosyncName
                 ? COROSYNC_TOOLS.get(first.substring(C_PREFIX.length()))
                 : COROSYNC_TOOLS.getOrDefault(first, GATUN_TOOLS.get(first));
         if (tool == null) {
-            return fullCommandLine().execute(args);
+            return executeWithPicocli(args);
         }
         // Builds only this tool's command model, which saves much of the startup time.
         final String[] rest = Arrays.copyOfRange(args, 1, args.length);
         return tool.get().execute(isCorosyncName ? first : "gatun " + first, rest);
+    }
+
+    /** Checks the command's name first, because picocli ignores an unknown one if {@code --help} follows. */
+    private static int executeWithPicocli(final String... args) {
+        final CommandLine gatun = fullCommandLine();
+        CommandLine command = gatun;
+        for (int i = 0; !command.getSubcommands().isEmpty(); i++) {
+            if (i == args.length) {
+                command.usage(System.out);
+                return 0;
+            }
+            if (args[i].startsWith("-")) {
+                break;
+            }
+            if (!command.getSubcommands().containsKey(args[i])) {
+                return HelpCommand.reportUnknown(command, args[i]);
+            }
+            command = command.getSubcommands().get(args[i]);
+        }
+        return gatun.execute(args);
     }
 
     /** Returns true if C corosync has a tool of this name. */
@@ -108,12 +136,14 @@ public final class GatunCommand implements Runnable {
         COROSYNC_TOOLS.forEach(
                 (name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
         GATUN_TOOLS.forEach((name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
-        return line.addSubcommand(StoreCommand.commandLine());
+        line.addSubcommand(StoreCommand.commandLine());
+        HelpCommand.install(line);
+        return line;
     }
 
-    @Override
-    public void run() {
-        CommandLine.usage(fullCommandLine(), System.out);
+    /** Returns a command's description up to the first full stop or colon. */
+    public static String summary(final CommandSpec command) {
+        return command.usageMessage().description()[0].replaceFirst("[.:]( .*)?$", "");
     }
 
     private static String version() {

@@ -26,10 +26,4 @@ final class SwitchCommand {
             description = "Continue if the migration check fails or the cluster would lose quorum. With --back, never "
                     + "return to Gatun. Does not override the checks for DLM, sbd and Proxmox VE HA.")
     boolean isForced;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Print this help.")
-    boolean isHelp;
 }

@@ -56,7 +56,7 @@ public final class ManPages {
             if (GatunCommand.isInCorosync(spec.name())) {
                 final String name = "corosync-" + spec.name();
                 writeCommand(command.<Tool>getCommand().commandLine(name).getCommandSpec(), 8);
-            } else if (!spec.args().isEmpty() || !spec.subcommands().isEmpty()) {
+            } else {
                 writeCommand(spec, 1);
                 for (final CommandLine nested : spec.subcommands().values()) {
                     writeCommand(nested.getCommandSpec(), 1);
@@ -67,7 +67,7 @@ public final class ManPages {
 
     private void writeCommand(final CommandSpec spec, final int section) throws IOException {
         // The header becomes the NAME section, which has room for one sentence.
-        spec.usageMessage().header(spec.usageMessage().description()[0].replaceFirst("\\.( .*)?$", ""));
+        spec.usageMessage().header(GatunCommand.summary(spec));
         spec.usageMessage().width(WIDTH);
         spec.versionProvider(null).version("Gatun " + DaemonOptions.version());
         final StringWriter generated = new StringWriter();

@@ -15,15 +15,14 @@ import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
 
 /**
- * Base class of Gatun's own tools. They have {@code -h} and {@code --help}, reject operands that they do not declare, and
- * print advice when the engine is down or hung.
+ * Base class of Gatun's own tools. They reject operands that they do not declare, and print advice when the engine is
+ * down or hung.
  */
 abstract class AdminTool extends Tool {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
     @Override
     protected final void declare(final OptionTable options) {
-        options.flag("-h --help", "Show this help.", this::help);
         options.noOperands();
         declareOptions(options);
     }

@@ -38,6 +38,12 @@ public final class OptionTable {
         options.add(new Getopt.Option(List.of(names.split(" ")), label, description, handler));
     }
 
+    /** Adds {@code -h} and {@code --help}, in place of any {@code -h} that imitates a C tool. */
+    void standardHelp(final Runnable handler) {
+        options.removeIf(option -> option.names().contains("-h"));
+        flag("-h --help", "Show this help.", handler);
+    }
+
     /** Adds a required operand. These precede the optional {@link #operands}. */
     public void operand(final String label, final String description, final Consumer<String> handler) {
         required.add(new Operand(label, description, handler));

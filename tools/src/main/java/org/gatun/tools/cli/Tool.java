@@ -13,8 +13,14 @@ import picocli.CommandLine;
  * <p>Options are declared in an {@link OptionTable} and parsed by getopt's rules. picocli is loaded only to render help,
  * because loading it takes more CPU time than the rest of a run: the AOT cache holds neither its Java 5 class files nor
  * the proxy classes of annotations.
+ *
+ * <p>As a subcommand of {@code gatun}, every tool has {@code -h} and {@code --help}, which print the usage instead of
+ * running it. Under its corosync name, a tool has only the options that it declares, like the C tool.
  */
 public abstract class Tool {
+    /** The prefix of the names of C corosync's tools. */
+    public static final String C_PREFIX = "corosync-";
+
     private static final int RETRIES = 10;
     private static final int RETRY_MS = 1000;
 
@@ -49,7 +55,7 @@ public abstract class Tool {
     public final int execute(final String name, final String... args) {
         this.name = name;
         try {
-            options().parse(args);
+            options(name).parse(args);
             return run();
         } catch (final Getopt.UsageException e) {
             reportUsageError(name + ": " + e.getMessage());
@@ -70,16 +76,19 @@ public abstract class Tool {
         }
     }
 
-    private OptionTable options() {
+    private OptionTable options(final String name) {
         final OptionTable options = new OptionTable();
         declare(options);
+        if (!name.startsWith(C_PREFIX)) {
+            options.standardHelp(this::help);
+        }
         return options;
     }
 
     /** Returns the model from which picocli renders help, man pages and shell completion under the given name. */
     public final CommandLine commandLine(final String name) {
         final CommandLine line = new CommandLine(this);
-        options().describe(line.getCommandSpec().name(name));
+        options(name).describe(line.getCommandSpec().name(name));
         return line;
     }
 
@@ -91,7 +100,8 @@ public abstract class Tool {
 
     /** Prints the usage. */
     protected final void usage() {
-        commandLine(name).usage(output.out(), CommandLine.Help.Ansi.OFF);
+        output.flush();
+        commandLine(name).usage(System.out, CommandLine.Help.Ansi.OFF);
     }
 
     /** Returns the error message for a failed call to the engine. */

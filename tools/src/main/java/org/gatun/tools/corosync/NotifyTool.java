@@ -38,7 +38,6 @@ public final class NotifyTool extends Tool {
     /** The environment variable that holds the installation directory. */
     private static final String HOME_VARIABLE = "GATUN_HOME";
 
-    private static final String C_PREFIX = "corosync-";
     private static final int PROGRAM_TIMEOUT_S = 10;
 
     private boolean isForeground;

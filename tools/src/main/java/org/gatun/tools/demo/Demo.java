@@ -28,7 +28,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "demo",
-        mixinStandardHelpOptions = true,
         description = "Runs a three-node cluster on this machine, kills and restarts a node, then exits.")
 public final class Demo implements Callable<Integer> {
     private static final int NODES = 3;

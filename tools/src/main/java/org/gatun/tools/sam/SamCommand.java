@@ -16,7 +16,6 @@ import picocli.CommandLine.Parameters;
 /** The {@code gatun sam -- COMMAND} command, which supervises a program that uses {@link org.gatun.client.Sam}. */
 @Command(
         name = "sam",
-        mixinStandardHelpOptions = true,
         description = "Supervises a program that uses org.gatun.client.Sam. Warns, kills and restarts it according "
                 + "to its recovery policy.",
         footer = {

@@ -1,8 +1,8 @@
 package org.gatun.tools.store;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.gatun.tools.cli.Tool;
 import picocli.CommandLine;
@@ -42,20 +42,12 @@ public final class StoreCommand {
 
     private StoreCommand() {}
 
-    /** Runs the tool that the first argument names, and returns its exit status. */
-    public static int execute(final String... args) {
-        final String first = args.length == 0 ? "--help" : args[0];
-        for (final Map.Entry<String, Supplier<Tool>> tool : TOOLS) {
-            if (tool.getKey().equals(first)) {
-                return tool.getValue().get().execute("gatun store " + first, Arrays.copyOfRange(args, 1, args.length));
-            }
-        }
-        if (first.equals("-h") || first.equals("--help")) {
-            commandLine().setCommandName("gatun store").usage(System.out);
-            return 0;
-        }
-        System.err.println("gatun store: unknown command '" + first + "'; see gatun store --help");
-        return StoreTool.EXIT_USAGE;
+    /** Returns a new instance of the tool with this name, if there is one. */
+    public static Optional<Tool> find(final String name) {
+        return TOOLS.stream()
+                .filter(tool -> tool.getKey().equals(name))
+                .findFirst()
+                .map(tool -> tool.getValue().get());
     }
 
     /** Returns the model for help, man pages and shell completion. */

@@ -21,7 +21,6 @@ abstract class StoreTool extends Tool {
 
     @Override
     protected void declare(final OptionTable options) {
-        options.flag("-h --help", "Show this help.", this::help);
         options.noOperands();
     }
 
