@@ -1,2 +1,2 @@
-/** Tests in QEMU guests, for what needs a kernel of its own: sbd, DLM, GFS2 and lvmlockd. */
+/** Tests in QEMU guests, for what needs a kernel of its own: sbd, DLM, GFS2, lvmlockd and TuneD. */
 package org.gatun.test.guests;

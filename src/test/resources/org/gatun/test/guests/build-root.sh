@@ -14,7 +14,7 @@ apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) main' 'Created-By: Pac
   sort -u >sources.list
 apt-config dump | grep -i '^Acquire::\(https\?::\|Check-\)' >apt.conf || true
 packages=busybox-static,corosync,corosync-qdevice,dbus,dlm-controld,gfs2-utils,lvm2-lockd,nftables,pacemaker,pacemaker-cli-utils
-packages+=,sbd,systemd-sysv
+packages+=,sbd,systemd-sysv,tuned
 # The kernel is only unpacked, because installing it builds an initramfs. Debian's smaller cloud kernel has no DLM.
 download_kernel='export APT_CONFIG=$MMDEBSTRAP_APT_CONFIG
   apt-get download $(apt-cache depends linux-image-amd64 | sed -n "s/.*Depends: \(linux-image-\)/\1/p")'
