@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 class MetricsTest {
     private static final Duration STEP = Duration.ofSeconds(20);
     /** Matches the reports of the members, which are for the tools and are not metrics. */
-    private static final String NON_METRIC_KEYS = "stats\\.engine\\.(journal|links)\\..*";
+    private static final String NON_METRIC_KEYS = "stats\\.engine\\.(health|journal|links)\\..*";
 
     /** Matches a line of {@code gatun metrics --list}. The groups are the metric and the key, and either may be absent. */
     private static final Pattern ROW =

@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.gatun.engine.config.ReloadRules;
+import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemParameters;
@@ -23,6 +25,7 @@ import org.gatun.engine.runtime.stats.ReportPublisher;
 import org.gatun.engine.runtime.stats.RingEventLogger;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.GroupRate;
+import org.gatun.engine.service.HealthReport;
 import org.gatun.engine.service.LogControl;
 import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.service.ServiceManager;
@@ -33,6 +36,7 @@ import org.gatun.engine.service.pload.PloadService;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.RingProgress;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingCounters;
@@ -162,6 +166,7 @@ public final class Engine implements EngineControl {
         environment.register(ringAgent);
         final List<Agent> housekeeping =
                 new ArrayList<>(List.of(new StopAgent(), formation.agent(), transportStatistics, historyQuery));
+        housekeeping.add(publishHealth(configuration.keys(), nodeId, wake));
         if (links != null) {
             final ReportPublisher linksQuery = new ReportPublisher(
                     MemberReport.LINKS, nodeId, statistics, () -> KnetStatistics.report(links, nodeId), wake);
@@ -185,6 +190,19 @@ public final class Engine implements EngineControl {
             LOG.warn("Ignoring gatun.idle_strategy: it needs more CPUs than the {} available to the engine", cpus);
         }
         loop = new AgentLoop(environment.waiter(), idle, cycles, ringAgent, housekeeping);
+    }
+
+    private Agent publishHealth(final ConfigMap keys, final int nodeId, final Runnable wake) {
+        final Supplier<RingProgress> progress = () -> ring.progress(environment.nanoTime());
+        statistics.add(HealthReport.LAG, () -> ConfigValue.ofU64(progress.get().lagMs()));
+        statistics.add(HealthReport.OBSTACLE, () -> {
+            final RingProgress now = progress.get();
+            return ConfigValue.ofString(now.obstacle() + " " + Integer.toUnsignedString(now.nodeId()));
+        });
+        final ReportPublisher query = new ReportPublisher(
+                MemberReport.HEALTH, nodeId, statistics, () -> HealthReport.of(statistics, keys), wake);
+        query.track(keys, ring.exchangeHealth(query)::request);
+        return query;
     }
 
     private TotemParameters ringParameters() {

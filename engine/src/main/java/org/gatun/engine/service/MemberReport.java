@@ -7,7 +7,9 @@ public enum MemberReport {
     /** A node's journal of rings, quorum, reloads and exits. */
     JOURNAL,
     /** The state of a node's knet links. */
-    LINKS;
+    LINKS,
+    /** A node's {@link HealthReport}. */
+    HEALTH;
 
     /** Returns the key that a client sets to make the engine request this report from the other members. */
     public String requestKey() {

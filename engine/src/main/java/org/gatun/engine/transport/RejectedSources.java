@@ -24,7 +24,7 @@ public final class RejectedSources {
     static final int CAPACITY = 128;
 
     private static final long RENEWAL_NS = 1_000_000_000L;
-    private static final Pattern ENTRY = Pattern.compile("(\\d+) (WRONG_KEY|UNLISTED_ADDRESS) ([^ ,]+)");
+    private static final Pattern ENTRY = Pattern.compile("\\b(\\d{1,10}) (WRONG_KEY|UNLISTED_ADDRESS) ([^ ,]+)");
 
     /** Why a datagram was dropped. */
     public enum Reason {
@@ -84,7 +84,7 @@ public final class RejectedSources {
         return ENTRY.matcher(text)
                 .results()
                 .map(found -> new Rejection(
-                        Integer.parseUnsignedInt(found.group(1)), Reason.valueOf(found.group(2)), found.group(3)))
+                        (int) Long.parseLong(found.group(1)), Reason.valueOf(found.group(2)), found.group(3)))
                 .toList();
     }
 }

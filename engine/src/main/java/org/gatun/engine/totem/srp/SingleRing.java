@@ -8,6 +8,7 @@ import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
+import org.gatun.engine.totem.RingProgress;
 import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.TransportListener;
@@ -75,6 +76,7 @@ public final class SingleRing implements TransportListener {
     private final Frame inspected = new Frame();
     private ReportExchange history;
     private ReportExchange links;
+    private ReportExchange health;
     private DatagramExchange datagrams;
     private boolean begun;
     private boolean started;
@@ -105,6 +107,7 @@ public final class SingleRing implements TransportListener {
         ring.pauseDetector.start(nowNs);
         ring.onPeerHeard(nowNs);
         membership.start(nowNs);
+        tokenHandler.progress.start(nowNs);
     }
 
     @Override
@@ -183,6 +186,11 @@ public final class SingleRing implements TransportListener {
                     case ExtensionEnvelope.LINKS_REQUEST, ExtensionEnvelope.LINKS_REPLY -> {
                         if (links != null) {
                             links.onFrame(frame, nowNs);
+                        }
+                    }
+                    case ExtensionEnvelope.HEALTH_REQUEST, ExtensionEnvelope.HEALTH_REPLY -> {
+                        if (health != null) {
+                            health.onFrame(frame, nowNs);
                         }
                     }
                     case ExtensionEnvelope.DATAGRAM -> {
@@ -359,6 +367,17 @@ public final class SingleRing implements TransportListener {
         // Monitoring polls these, so they are limited to 16 kbit/s.
         links = new ReportExchange(ring, unicasts, ExtensionEnvelope.LINKS_REQUEST, 2000, listener);
         return links;
+    }
+
+    /** Makes this node take part in the exchange of health reports, which it ignores otherwise. */
+    public ReportExchange exchangeHealth(final ReportExchange.Listener listener) {
+        health = new ReportExchange(ring, unicasts, ExtensionEnvelope.HEALTH_REQUEST, Integer.MAX_VALUE, listener);
+        return health;
+    }
+
+    /** Returns for how long a message may have waited, and why. */
+    public RingProgress progress(final long nowNs) {
+        return tokenHandler.progress.progress(nowNs);
     }
 
     /** Makes this node take part in the exchange of datagrams, which it ignores otherwise. */

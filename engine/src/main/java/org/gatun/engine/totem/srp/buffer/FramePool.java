@@ -109,11 +109,21 @@ public final class FramePool {
 
         private PooledFrame nextFree;
         private int references;
+        private long queuedAfterNs;
 
         private PooledFrame(final SlotClass owner, final MemorySegment block, final long slotOffset) {
             super(block);
             this.owner = owner;
             this.slotOffset = slotOffset;
+        }
+
+        /** For a frame in a send queue, returns the time of the last token visit before it was queued. */
+        public long queuedAfterNs() {
+            return queuedAfterNs;
+        }
+
+        public void setQueuedAfterNs(final long timeNs) {
+            queuedAfterNs = timeNs;
         }
 
         /** Adds uninitialised bytes before the frame. It is little-endian afterwards. */

@@ -170,6 +170,7 @@ public final class McastSender {
         public void add(final PooledFrame frame, final boolean isSafe) {
             final int guarantee = isSafe ? McastMessage.SAFE : McastMessage.AGREED;
             McastMessage.write(frame, TotemHeader.NOT_ENCAPSULATED, ring.myId, guarantee);
+            frame.setQueuedAfterNs(ring.counters.lastTokenRxNs);
             packets.addLast(frame);
             bytes += Math.min(frame.capacity(), netMtu);
             ring.counters.mcastTx++;
@@ -480,6 +481,12 @@ public final class McastSender {
             ring.transport.multicast(frame.segment(), frame.offset(), frame.length());
         }
         ring.counters.mcastRx++;
+    }
+
+    /** Returns a time, no later than the given one, before which no ordinary packet was queued that still lacks a number. */
+    public long numberedBefore(final long timeNs) {
+        final PooledFrame oldest = ordinary.packets.peekFirst();
+        return oldest != null && oldest.queuedAfterNs() - timeNs < 0 ? oldest.queuedAfterNs() : timeNs;
     }
 
     /** Returns whether anything waits to be sent. */

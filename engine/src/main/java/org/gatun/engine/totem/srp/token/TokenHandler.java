@@ -60,6 +60,8 @@ public final class TokenHandler implements OrfTokenSource {
      */
     private static final int RETRANSMIT_VISITS = 4 * STALLED_VISITS;
 
+    public final ProgressTracker progress;
+
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
     private final McastSender sender;
@@ -108,6 +110,7 @@ public final class TokenHandler implements OrfTokenSource {
         this.lastToken = ring.lastToken;
         this.acknowledgements = new Acknowledgements(ring, receiveWindow);
         this.reservations = new ReservationHandler(ring, receiveWindow, sender);
+        this.progress = new ProgressTracker(ring, receiveWindow, sender);
         this.token = new OrfToken(ring.options.arena().allocate(OrfToken.LENGTH_MAX, 8));
         this.control = new Frame(
                 ring.options.arena().allocate(MergeDetectMessage.LENGTH + ExtensionEnvelope.CAPABILITIES_LENGTH, 8));
@@ -196,6 +199,7 @@ public final class TokenHandler implements OrfTokenSource {
             acknowledgements.onToken(token, passedAru);
             receiveWindow.freeMessages(token.aru, lastAru);
         }
+        progress.onToken(token, nowNs);
         accept(isHolder, nowNs);
     }
 

@@ -48,6 +48,10 @@ public final class ExtensionEnvelope {
     public static final int CREDIT_REQUEST = 17;
     /** Envelope type that echoes the id of a {@link #CREDIT_REQUEST}, and so allows the next window. */
     public static final int CREDIT_GRANT = 18;
+    /** Envelope type without a body, which requests every member's report of its own problems. */
+    public static final int HEALTH_REQUEST = 19;
+    /** Envelope type whose body is that report, as text. */
+    public static final int HEALTH_REPLY = 20;
 
     static final int HEADER_LENGTH = 8;
     /** Offset of the body in an envelope that is a frame of its own. */

@@ -1,0 +1,74 @@
+package org.gatun.engine.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.service.stats.StatisticsMap;
+
+/**
+ * The keys that show problems which only their own node can see. With a copy of them, the tools on any member assess that
+ * node as they do the local one. The text consists of {@code key=value} pairs, URL-encoded and separated by spaces.
+ * Stateless.
+ */
+public final class HealthReport {
+    /** The statistic with {@link org.gatun.engine.totem.RingProgress#lagMs}. */
+    public static final String LAG = "stats.engine.delivery_lag_ms";
+    /** The statistic with the name of the obstacle, a space, and its node id. */
+    public static final String OBSTACLE = "stats.engine.delivery_obstacle";
+    /** The prefix of the keys that replicas write to the configuration map. */
+    public static final String REPLICAS = "replica.";
+    /** The statistics in a report. */
+    public static final List<String> STATISTICS = List.of(
+            LAG,
+            OBSTACLE,
+            "stats.engine.crypto_change_pending",
+            "stats.engine.send_failures",
+            "stats.engine.rejected_sources",
+            "stats.engine.pending_address_changes");
+
+    /** Clients write the replicas' keys, so the work for them is bounded. */
+    private static final int MAX_REPLICAS = 128;
+
+    private static final int MAX_VALUE_LENGTH = 1000;
+
+    private HealthReport() {}
+
+    /** Returns this node's report. */
+    public static String of(final StatisticsMap statistics, final ConfigMap config) {
+        final Stream<String> replicas = Stream.generate(config.iterate(REPLICAS)::next)
+                .takeWhile(Objects::nonNull)
+                .limit(MAX_REPLICAS);
+        return StatisticsMap.join(
+                Stream.concat(pairs(STATISTICS.stream(), statistics::get), pairs(replicas, config::get)));
+    }
+
+    private static Stream<String> pairs(final Stream<String> keys, final Function<String, ConfigValue> values) {
+        return keys.map(key -> {
+                    final String text = values.apply(key).plain();
+                    final String start = text.substring(0, Math.min(text.length(), MAX_VALUE_LENGTH));
+                    return key + '=' + URLEncoder.encode(start, UTF_8);
+                })
+                .filter(pair -> !pair.endsWith("="));
+    }
+
+    /** Parses the report of another node, and skips invalid pairs. Keys with an empty value are absent. */
+    public static SortedMap<String, String> parse(final String text) {
+        final SortedMap<String, String> values = new TreeMap<>();
+        for (final String pair : text.split(" ", -1)) {
+            final int at = pair.indexOf('=');
+            if (at > 0 && !pair.matches(".*%(?!\\p{XDigit}{2}).*")) {
+                values.put(pair.substring(0, at), URLDecoder.decode(pair.substring(at + 1), UTF_8));
+            }
+        }
+        return values;
+    }
+}
