@@ -5,12 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
@@ -18,12 +13,11 @@ import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
-import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.CsError;
 import org.gatun.tools.text.TerminalText;
 
 /**
- * The health of a cluster as the local engine and the other members' link reports show it. {@code gatun status},
+ * The health of a cluster as the local engine and the other members' reports show it. {@code gatun status},
  * {@code gatun top}, the status page and {@code /health} all show this assessment. Immutable.
  *
  * @param problems the current problems, the most severe first
@@ -112,18 +106,12 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
         final LinkMatrix matrix = new LinkMatrix(state);
         final Assessment assessment = new Assessment(state, new ArrayList<>());
         assessment.checkVoters();
-        assessment.checkSending();
+        assessment.problems().addAll(MemberHealth.of(state, matrix));
         assessment.checkQuorum();
         assessment.problems().addAll(new LinkProblems(state, matrix).problems());
         assessment.checkRotation();
-        assessment.checkRejections();
-        assessment.checkAddressChanges();
         assessment.checkQuorumSettings();
         assessment.problems().addAll(ConfigDrift.of(state));
-        assessment.problems().addAll(ReplicaHealth.of(state));
-        if (state.isCryptoChangePending()) {
-            assessment.add(Severity.WARNING, "key-rotation-pending", KEY_ROTATION_PENDING);
-        }
         return new ClusterHealth(assessment.problems(), matrix.unknown());
     }
 
@@ -173,16 +161,6 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
             }
         }
 
-        /** Explains missing nodes and failed links by this host's send failures, which outlast their repair. */
-        void checkSending() {
-            final String failures = Objects.toString(state.statistics().get("stats.engine.send_failures"), "");
-            final Predicate<Integer> isAffected = id -> !state.members().contains(id)
-                    || state.peerLinks(id).stream().anyMatch(link -> !link.isConnected());
-            if (!failures.isEmpty() && state.nodes().keySet().stream().anyMatch(isAffected)) {
-                add(Severity.WARNING, "cannot-send", "this host cannot send to " + failures);
-            }
-        }
-
         void checkQuorum() {
             if (state.number("stats.srp.continuous_gather") > MAX_GATHER_ROUNDS) {
                 add(Severity.CRITICAL, "ring-not-forming", "the engine cannot form a ring. Check the firewall");
@@ -216,48 +194,6 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
             }
         }
 
-        /**
-         * Explains missing nodes and failed links by dropped packets. Any host can send such packets, so they are no
-         * problem by themselves.
-         */
-        void checkRejections() {
-            final IntPredicate isMissing = id -> !state.members().contains(id);
-            warnOfRejections(
-                    "wrong-key",
-                    "wrong key or format (authkey, crypto_cipher, crypto_hash or transport) in packets from ",
-                    RejectedSources.Reason.WRONG_KEY,
-                    isMissing);
-            warnOfRejections(
-                    "address-rejected",
-                    "rejected source address (not as in the nodelist) in packets from ",
-                    RejectedSources.Reason.UNLISTED_ADDRESS,
-                    isMissing.or(id -> state.peerLinks(id).stream().anyMatch(link -> !link.isConnected())));
-        }
-
-        private void warnOfRejections(
-                final String id,
-                final String text,
-                final RejectedSources.Reason reason,
-                final IntPredicate isAffected) {
-            final SortedMap<Integer, String> addresses = new TreeMap<>(Integer::compareUnsigned);
-            state.rejections().stream()
-                    .filter(rejection -> rejection.reason() == reason && isAffected.test(rejection.nodeId()))
-                    .forEach(rejection -> addresses.put(rejection.nodeId(), rejection.address()));
-            // A reload may have removed a node since.
-            addresses.keySet().retainAll(state.nodes().keySet());
-            warn(id, text, List.copyOf(addresses.keySet()), node -> state.label(node) + " at " + addresses.get(node));
-        }
-
-        void checkAddressChanges() {
-            final String pending = Objects.toString(state.statistics().get("stats.engine.pending_address_changes"), "");
-            if (!pending.isEmpty()) {
-                final String text =
-                        "an address change is incomplete: " + TerminalText.someOf(List.of(pending.split(", ")))
-                                + ". Keep the old addresses, and check the new ones and the file on these nodes";
-                add(Severity.WARNING, "address-change-pending", text);
-            }
-        }
-
         void checkQuorumSettings() {
             for (final QuorumProblem problem : QuorumSettings.of(state.keys()).problems()) {
                 if (problem.level() != QuorumProblem.Level.NOTE) {
@@ -276,14 +212,9 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
 
         /** Adds a warning whose text ends with the affected nodes, if there are any. */
         private void warn(final String id, final String text, final List<Integer> nodes) {
-            warn(id, text, nodes, state::label);
-        }
-
-        private void warn(
-                final String id, final String text, final List<Integer> nodes, final Function<Integer, String> label) {
             if (!nodes.isEmpty()) {
                 final String names =
-                        TerminalText.someOf(nodes.stream().map(label).toList());
+                        TerminalText.someOf(nodes.stream().map(state::label).toList());
                 problems.add(new Problem(Severity.WARNING, id, text + names, List.copyOf(nodes)));
             }
         }

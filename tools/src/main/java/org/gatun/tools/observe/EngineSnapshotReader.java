@@ -3,6 +3,7 @@ package org.gatun.tools.observe;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +31,9 @@ import org.gatun.client.Tracking;
 import org.gatun.client.VoteQuorum;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumListener;
+import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.config.model.QuorumSettings;
+import org.gatun.engine.service.HealthReport;
 import org.gatun.engine.service.MemberReport;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
@@ -46,8 +49,8 @@ public final class EngineSnapshotReader implements AutoCloseable {
         /** Only the remaining statistics, of knet and the clients. */
         NONE,
         /**
-         * The process groups, the replicas' keys and the links of all members, but no client statistics. A read takes
-         * half a second if some members do not reply.
+         * The process groups, the replicas' keys and the reports of all members, but no client statistics. A read takes
+         * two seconds if a Gatun member does not reply.
          */
         CLUSTER,
         /**
@@ -87,6 +90,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
     private static final int CLIENTS_MAX = 250;
 
     private static final long RETRY_DELAY_NS = 20_000_000;
+    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration LINKS_TIMEOUT = Duration.ofMillis(500);
 
     private final IpcEndpoint endpoint;
@@ -271,7 +275,13 @@ public final class EngineSnapshotReader implements AutoCloseable {
             }
             final long atNs = System.nanoTime();
             if (extra == Extra.CLUSTER) {
-                collectLinks(stats, nodes);
+                final Set<Integer> gatun = new HashSet<>(nodes);
+                gatun.removeIf(id -> !stats.containsKey(ConfigSummary.key(id)));
+                collect(
+                        stats,
+                        MemberReport.LINKS,
+                        collect(stats, MemberReport.HEALTH, gatun, HEALTH_TIMEOUT),
+                        LINKS_TIMEOUT);
             }
             final List<CpgIterationEntry> processes = groups == null ? List.of() : readGroups(state);
             return new EngineState(atNs, state, stats, ring, isQuorate, nodes, local, infos, processes);
@@ -282,9 +292,11 @@ public final class EngineSnapshotReader implements AutoCloseable {
          * snapshot has neither, because the keys alone would show all replicas as missing.
          */
         private List<CpgIterationEntry> readGroups(final Map<String, CmapValue> state) throws CsException {
+            // Every connection is sent the ring changes, which would accumulate.
+            groups.dispatch(Integer.MAX_VALUE, 0);
             try {
                 final List<CpgIterationEntry> processes = groups.processes();
-                state.putAll(read(settings, List.of(ReplicaHealth.PREFIX)));
+                state.putAll(read(settings, List.of(HealthReport.REPLICAS)));
                 return processes;
             } catch (final CsException e) {
                 // The user's quota of iterations is exhausted.
@@ -312,18 +324,24 @@ public final class EngineSnapshotReader implements AutoCloseable {
             return links;
         }
 
-        /** Replaces the link reports of earlier queries. C corosync, {@code udp} and {@code udpu} have none. */
-        private void collectLinks(final SortedMap<String, CmapValue> stats, final Set<Integer> nodes)
+        /**
+         * Replaces the reports of earlier queries, and returns the nodes that have replied. C corosync has no reports, and
+         * {@code udp} and {@code udpu} have none of links.
+         */
+        private Set<Integer> collect(
+                final SortedMap<String, CmapValue> stats,
+                final MemberReport kind,
+                final Set<Integer> nodes,
+                final Duration limit)
                 throws CsException {
-            final String prefix = MemberReport.LINKS.prefix();
-            final Map<String, CmapValue> earlier = stats.subMap(prefix, prefix + Character.MAX_VALUE);
-            final boolean hasLinks =
+            final Map<String, CmapValue> earlier = stats.subMap(kind.prefix(), kind.prefix() + Character.MAX_VALUE);
+            final boolean isSupported =
                     earlier.values().stream().anyMatch(text -> !text.toString().isEmpty());
             earlier.clear();
-            if (hasLinks) {
-                MemberReports.collect(settings, statistics, MemberReport.LINKS, nodes, LINKS_TIMEOUT)
-                        .forEach((id, report) -> stats.put(MemberReport.LINKS.key(id), report));
-            }
+            final Map<Integer, CmapValue> reports =
+                    isSupported ? MemberReports.collect(settings, statistics, kind, nodes, limit) : Map.of();
+            reports.forEach((id, report) -> stats.put(kind.key(id), report));
+            return reports.keySet();
         }
 
         private void queryQuorum() throws CsException {

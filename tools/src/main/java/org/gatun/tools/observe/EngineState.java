@@ -21,7 +21,6 @@ import org.gatun.engine.service.votequorum.QuorumPrediction;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.LinkDegradation;
 import org.gatun.engine.transport.LinkReport;
-import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.text.TerminalText;
 
@@ -134,12 +133,6 @@ public record EngineState(
                 .filter(info -> info.has(VoteQuorumInfo.Flag.QDEVICE_CAST_VOTE))
                 .isPresent();
         return QuorumPrediction.of(keys, nodeId, present, deviceVotes);
-    }
-
-    /** Returns why the transport has recently dropped packets of other nodes. C corosync and libknet do not record it. */
-    public List<RejectedSources.Rejection> rejections() {
-        final CmapValue value = statistics.get(RejectedSources.KEY);
-        return value == null ? List.of() : RejectedSources.parse(value.toString());
     }
 
     /** Returns one line about members, quorum and votes. */

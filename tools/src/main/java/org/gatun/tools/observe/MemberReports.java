@@ -13,8 +13,8 @@ import org.gatun.ipc.api.CsError;
 
 /** Collects a report from the members of a ring, through the local Gatun engine. Stateless. */
 public final class MemberReports {
-    /** Requests and replies may be lost. */
-    private static final int ATTEMPTS = 4;
+    /** Requests and replies may be lost, and a member ignores a request that follows another within 100 ms. */
+    private static final long ATTEMPT_NS = 125_000_000;
 
     private static final long POLL_NS = 10_000_000;
 
@@ -34,13 +34,13 @@ public final class MemberReports {
             throws CsException {
         // Keep each report as it arrives, because another client's query makes the engine discard it.
         final SortedMap<Integer, CmapValue> reports = new TreeMap<>(Integer::compareUnsigned);
-        for (int attempt = 1; attempt <= ATTEMPTS && reports.size() < members.size(); attempt++) {
-            final CsError error = config.set(kind.requestKey(), CmapValue.ofU8(attempt));
+        for (int attempt = 1; attempt <= timeout.toNanos() / ATTEMPT_NS && reports.size() < members.size(); attempt++) {
+            final CsError error = config.set(kind.requestKey(), CmapValue.ofU8(Math.min(attempt, 2)));
             if (error != CsError.OK) {
                 throw new CsException(kind.requestKey(), error);
             }
             final long startNs = System.nanoTime();
-            while (reports.size() < members.size() && System.nanoTime() - startNs < timeout.toNanos() / ATTEMPTS) {
+            while (reports.size() < members.size() && System.nanoTime() - startNs < ATTEMPT_NS) {
                 LockSupport.parkNanos(POLL_NS);
                 for (final int member : members) {
                     if (!reports.containsKey(member)) {

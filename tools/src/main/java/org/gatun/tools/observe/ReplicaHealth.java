@@ -1,49 +1,58 @@
 package org.gatun.tools.observe;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.client.CpgIterationEntry;
+import org.gatun.engine.service.HealthReport;
 import org.gatun.tools.observe.ClusterHealth.Problem;
 import org.gatun.tools.observe.ClusterHealth.Severity;
 import org.gatun.tools.text.TerminalText;
 
 /**
- * The last status that a local replica has written to cmap. The key outlives the process, so only the members of the
+ * The last status that a replica has written to cmap. The key outlives the process, so only the members of the
  * group show which replicas are running. Any client can write such a key. Immutable.
  *
- * @param diverged the nodes whose command outcomes differ from the local replica's
+ * @param nodeId the node that has the key
+ * @param diverged the nodes whose command outcomes differ from this replica's
  */
-record ReplicaHealth(String key, Phase phase, List<Integer> voters, List<Integer> diverged, String group) {
-    /** The prefix of the keys, and of the group names. */
-    static final String PREFIX = "replica.";
-
+record ReplicaHealth(int nodeId, String key, Phase phase, List<Integer> voters, List<Integer> diverged, String group) {
     private static final Pattern KEY = Pattern.compile("replica\\.[\\w-]+");
     private static final Pattern VALUE =
             Pattern.compile("(\\w+) voters=([\\d,]*) diverged=([\\d,]*) group=(replica\\..{1,120})", Pattern.DOTALL);
 
-    /** Returns the problems of all replicas that have a valid key. */
-    static List<Problem> of(final EngineState state) {
-        return state.settings().tailMap(PREFIX).keySet().stream()
-                .flatMap(key -> parse(key, state.text(key)).stream())
+    /** Returns the problems of all replicas that have a valid key on a member. Of those that several see, the first counts. */
+    static Collection<Problem> of(final EngineState state, final Map<Integer, SortedMap<String, String>> keysByNode) {
+        final Map<List<Object>, Problem> problems = new LinkedHashMap<>();
+        keysByNode.forEach((node, keys) -> keys.forEach((key, text) -> parse(node, key, text).stream()
                 .flatMap(replica -> replica.problems(state).stream())
-                .toList();
+                .forEach(problem -> problems.putIfAbsent(List.of(key, problem.id(), problem.nodes()), problem))));
+        return problems.values();
     }
 
-    private static Optional<ReplicaHealth> parse(final String key, final String text) {
+    private static Optional<ReplicaHealth> parse(final int nodeId, final String key, final String text) {
         final Matcher value = VALUE.matcher(text);
         if (!KEY.matcher(key).matches() || !value.matches()) {
             return Optional.empty();
         }
         try {
             return Optional.of(new ReplicaHealth(
-                    key, Phase.valueOf(value.group(1)), ids(value.group(2)), ids(value.group(3)), value.group(4)));
+                    nodeId,
+                    key,
+                    Phase.valueOf(value.group(1)),
+                    ids(value.group(2)),
+                    ids(value.group(3)),
+                    value.group(4)));
         } catch (final IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -64,13 +73,13 @@ record ReplicaHealth(String key, Phase phase, List<Integer> voters, List<Integer
         }
         final List<Integer> missing =
                 voters.stream().filter(id -> !running.contains(id)).toList();
-        final List<Integer> local = List.of(state.localNodeId());
+        final List<Integer> local = List.of(nodeId);
         final boolean isLocalRunning = running.containsAll(local);
         final boolean hasMajority = missing.isEmpty() || 2 * missing.size() < voters.size();
         final List<Problem> problems = new ArrayList<>();
         if (!missing.isEmpty()) {
             final String text = "is not running on %s. Start it there"
-                    + (isLocalRunning ? "" : ". If it is retired, run corosync-cmapctl -d " + key);
+                    + (isLocalRunning ? "" : ". If it is retired, run corosync-cmapctl -d " + key + " on %2$s");
             problems.add(
                     hasMajority
                             ? problem(state, Severity.WARNING, "missing", text, missing)
@@ -87,7 +96,7 @@ record ReplicaHealth(String key, Phase phase, List<Integer> voters, List<Integer
             problems.add(problem(state, Severity.WARNING, "transfer-failed", text, local));
         }
         if (!diverged.isEmpty()) {
-            final String text = "has other command outcomes on %s than here. Make its state machine deterministic, "
+            final String text = "has other command outcomes on %s than on %2$s. Make its state machine deterministic, "
                     + "and rebuild the wrong copy";
             problems.add(problem(state, Severity.WARNING, "diverged", text, diverged));
         }
@@ -100,9 +109,13 @@ record ReplicaHealth(String key, Phase phase, List<Integer> voters, List<Integer
             final String kind,
             final String format,
             final List<Integer> nodes) {
-        final String name = TerminalText.printable(group.substring(PREFIX.length()));
+        final String name = TerminalText.printable(group.substring(HealthReport.REPLICAS.length()));
         final String labels =
                 TerminalText.someOf(nodes.stream().map(state::label).toList());
-        return new Problem(severity, "replica-" + kind, "replica " + name + ' ' + format.formatted(labels), nodes);
+        return new Problem(
+                severity,
+                "replica-" + kind,
+                "replica " + name + ' ' + format.formatted(labels, state.label(nodeId)),
+                nodes);
     }
 }

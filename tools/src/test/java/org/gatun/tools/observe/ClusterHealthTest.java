@@ -15,6 +15,7 @@ import java.util.function.BiPredicate;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
+import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.CsError;
@@ -279,9 +280,9 @@ class ClusterHealthTest {
         assertProblems(
                 1,
                 "WARNING: the ring is missing n2 (2)",
-                "WARNING: link 1 is DOWN between n1 (1) and n3 (3)",
                 "WARNING: wrong key or format (authkey, crypto_cipher, crypto_hash or transport) in packets from n2 (2) at 10.0.0.2",
-                "WARNING: rejected source address (not as in the nodelist) in packets from n3 (3) at fd00::9");
+                "WARNING: rejected source address (not as in the nodelist) in packets from n3 (3) at fd00::9",
+                "WARNING: link 1 is DOWN between n1 (1) and n3 (3)");
     }
 
     @Test
@@ -359,6 +360,43 @@ class ClusterHealthTest {
                 1,
                 "WARNING: a token rotation takes 500 ms, at least an eighth of the token timeout of 4000 ms. "
                         + "Give the ring a faster or dedicated link, or raise totem.token");
+    }
+
+    private void reportHealth(final int nodeId, final String text) {
+        state.statistics().put(MemberReport.HEALTH.key(nodeId), CmapValue.ofString(text));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "engine.delivery_lag_ms,14999,0",
+        "engine.delivery_lag_ms,15000,1",
+        "engine.delivery_lag_ms,30000,2",
+        "srp.time_since_token_last_received,15000,1"
+    })
+    void shouldNeedProgressWithinHalfTheTokenTimeout(final String statistic, final int lagMs, final int exitStatus) {
+        state.settings().put("runtime.config.totem.token", CmapValue.ofU32(30_000));
+        set(statistic, lagMs);
+        assertEquals(exitStatus, ClusterHealth.of(state).severity().exitStatus());
+    }
+
+    @Test
+    void shouldReportWhatOnlyOtherMembersCanSee() {
+        state.settings().put("runtime.config.totem.token", CmapValue.ofU32(3000));
+        reportHealth(2, "stats.engine.delivery_lag_ms=1700 stats.engine.delivery_obstacle=RETRANSMISSION+7");
+        reportHealth(3, "stats.engine.crypto_change_pending=1 invalid=%z = stats.engine.delivery_lag_ms=x");
+        assertProblems(
+                1,
+                "WARNING: delivery is stalled or 1.7 s behind: n7 (7) does not receive a message. "
+                        + "Check its MTU, its firewall and packet loss",
+                "WARNING: on n3 (3), " + ClusterHealth.KEY_ROTATION_PENDING);
+    }
+
+    @Test
+    void shouldNeedAReportOfEveryGatunMember() {
+        state.statistics().put(ConfigSummary.key(2), CmapValue.ofString(""));
+        assertProblems(1, "WARNING: no reply from n2 (2): down, paused, overloaded or cut off from this node");
+        reportHealth(2, "stats.engine.delivery_lag_ms=3");
+        assertProblems(0);
     }
 
     @Test

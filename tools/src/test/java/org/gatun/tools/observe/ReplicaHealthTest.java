@@ -78,7 +78,7 @@ final class ReplicaHealthTest {
         join("replica.%s \033\n", 2);
         assertEquals(
                 "replica %s ?? has no quorum: it is not running on node 1, node 3. Start it there. "
-                        + "If it is retired, run corosync-cmapctl -d replica._s___",
+                        + "If it is retired, run corosync-cmapctl -d replica._s___ on node 1",
                 problems("replica._s___", "READY voters=1,2,3 diverged= group=replica.%s \033\n")
                         .getFirst()
                         .text());
