@@ -57,7 +57,7 @@ record ChaosPlan(
             List.of(HostFault.CUT, HostFault.CUT, HostFault.PAUSE, HostFault.KILL, HostFault.SHUTDOWN);
     private static final List<ClusterTransport> TRANSPORTS = List.of(
             ClusterTransport.UDPU_IPV4,
-            ClusterTransport.UDPU_IPV4,
+            ClusterTransport.UDP_MULTICAST_IPV4,
             ClusterTransport.UDPU_IPV6,
             ClusterTransport.KNET_IPV4,
             ClusterTransport.KNET_IPV4,

@@ -100,16 +100,26 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
      *     guarantee; the message has the seed, the faults and the command to reproduce them
      */
     static void run(final ChaosPlan plan, final boolean debug, final ChaosSummary summary) {
+        run(plan, plan.faults(), debug, summary);
+    }
+
+    /** Like {@link #run(ChaosPlan, boolean, ChaosSummary)} with other faults. Returns the result of {@link StatusChecker#check}. */
+    static int run(
+            final ChaosPlan plan, final List<ScheduledFault> faults, final boolean debug, final ChaosSummary summary) {
         final Path recordings =
                 CheckoutPaths.work("chaos-" + ProcessHandle.current().pid() + "-" + plan.seed());
-        final List<ScheduledFault> faults = plan.faults();
         summary.recordStart(faults);
         try {
-            try (ChaosRing ring = new ChaosRing(plan, plan.settings(debug), SHARED_MEMORY_KIB, summary)) {
+            try (ChaosRing ring = new ChaosRing(plan, plan.settings(debug), SHARED_MEMORY_KIB, summary);
+                    StatusChecker status =
+                            new StatusChecker(ring.cluster, plan.settings(debug).tokenMs())) {
+                status.awaitOk();
                 ring.startRecording(recordings);
                 new FaultRunner(ring.cluster.network(), SwitchPort.UNLIMITED, ring).run(faults, RingProbe.nowMs());
                 ring.settle();
+                status.awaitOk();
                 ring.checkRecording();
+                return status.check();
             }
         } catch (final AssertionError | IOException | RuntimeException e) {
             summary.failed(plan);
