@@ -92,7 +92,14 @@ class GatunEngineTest {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("gatun-")
-                        || List.of("configuration", "log-work", "client-cleanup", "ring-id", "history", "exit-notifier")
+                        || List.of(
+                                        "configuration",
+                                        "config-monitor",
+                                        "log-work",
+                                        "client-cleanup",
+                                        "ring-id",
+                                        "history",
+                                        "exit-notifier")
                                 .contains(name))
                 .toList();
     }

@@ -75,10 +75,7 @@ class AddressChangePageTest {
             cluster.engines().forEach(node -> node.editConfiguration(text -> text.replace("10.77.0.1", "10.77.0.11")));
             run(first, "corosync-cfgtool -R").orThrow();
             for (final EngineUnderTest engine : cluster.engines()) {
-                await(
-                        cluster,
-                        engine,
-                        "gatun status | grep 'WARNING.*incomplete: nodelist.node.0.ring0_addr with node'");
+                await(cluster, engine, "gatun status | grep 'WARNING.*incomplete: link 0 to node .*10.77.0.11'");
                 Await.until(
                         engine + " warns",
                         TIMEOUT,

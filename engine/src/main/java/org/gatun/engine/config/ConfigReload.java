@@ -2,7 +2,9 @@ package org.gatun.engine.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.EffectiveConfig;
@@ -20,6 +22,9 @@ import org.gatun.engine.config.parser.ConfigurationException;
 /**
  * A two-phase configuration reload. First, the file is read and validated into a separate map, on any thread, because
  * disk and DNS access may block. Then the thread that owns the live map applies the differences.
+ *
+ * <p>The first phase is the only comparison of a running engine with its files, host names and secret key. {@code gatun check}
+ * and the engine's monitor, which {@code gatun status} shows, run it without the second phase.
  */
 public final class ConfigReload {
     /** Prefixes of the keys that are deleted from the live map when they are no longer in the file. */
@@ -54,7 +59,7 @@ public final class ConfigReload {
     private final EffectiveConfig before;
     private final ConfigFile file;
     private final List<String> warnings;
-    private final List<String> ignored = new ArrayList<>();
+    private final List<ConfigDifference> ignored = new ArrayList<>();
     private final EffectiveConfig effective;
     private final ReloadRules rules;
 
@@ -116,6 +121,20 @@ public final class ConfigReload {
         return reload;
     }
 
+    /** Same as {@link #prepare}, but does not ask whether the ring can take the file. The result must not be committed. */
+    public static ConfigReload compare(
+            final ConfigFile file, final EffectiveConfig before, final HostResolver host, final boolean followsPeers)
+            throws ConfigurationException {
+        final ReloadRules.Conditions noRing = new ReloadRules.Conditions(Map.of(), false, "", 0);
+        return new ConfigReload(
+                file,
+                before,
+                host,
+                followsPeers,
+                noRing,
+                before.totem().localNode().nodeId());
+    }
+
     /**
      * Returns the ids in a file's nodelist if the file removes this node: it omits this node, and another node of the
      * running configuration accepts it. Otherwise the array is empty. Thread-safe; may block as {@link #prepare} does.
@@ -173,7 +192,24 @@ public final class ConfigReload {
 
     /** Returns the changed keys that are ignored because they cannot change at run time. The caller should log each. */
     public List<String> ignoredKeys() {
-        return List.copyOf(ignored);
+        return ignored.stream().map(ConfigDifference::key).toList();
+    }
+
+    /**
+     * Returns all differences between the running configuration and the one that was read.
+     *
+     * @param keyFingerprint the fingerprint of the running secret key, or an empty string if it is unknown
+     */
+    public List<ConfigDifference> differences(final String keyFingerprint) {
+        return Stream.of(
+                        ConfigDifference.ofSecretKey(
+                                keyFingerprint, effective.totem().key().fingerprint()),
+                        ConfigDifference.ofKeys(before.keys(), file.keys()),
+                        ConfigDifference.ofAddresses(before.totem(), effective.totem()),
+                        ignored)
+                .flatMap(List::stream)
+                .filter(difference -> !file.isVolatile(difference.key()))
+                .toList();
     }
 
     /** Returns the warnings to log. */
@@ -232,7 +268,7 @@ public final class ConfigReload {
         if (Objects.equals(old, file.keys().get(key))) {
             return;
         }
-        ignored.add(key);
+        ignored.add(ConfigDifference.ofIgnoredKey(key, old, file.keys().get(key)));
         if (old == null) {
             file.keys().delete(key);
         } else {

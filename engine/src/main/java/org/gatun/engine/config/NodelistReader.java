@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,9 +24,15 @@ import org.gatun.engine.config.parser.ConfigurationException;
  * Reads the nodelist: resolves addresses, derives missing node ids and writes the derived values back to the map.
  *
  * @param allowsUnresolved whether an address that does not resolve is read as {@code null} instead of failing
+ * @param inUse the addresses that a running engine uses, by host name
  */
 record NodelistReader(
-        ConfigFile file, TransportKind transport, IpVersion ipVersion, HostResolver host, boolean allowsUnresolved) {
+        ConfigFile file,
+        TransportKind transport,
+        IpVersion ipVersion,
+        HostResolver host,
+        boolean allowsUnresolved,
+        Map<String, InetAddress> inUse) {
     static final int LINKS_MAX = 8;
 
     private static final String PREFIX = "nodelist.node.";
@@ -62,7 +70,7 @@ record NodelistReader(
         final InetAddress[] addresses = new InetAddress[LINKS_MAX];
         for (int link = 0; link < LINKS_MAX; link++) {
             if (ringAddresses[link] != null) {
-                addresses[link] = ipVersion.choose(host.resolve(ringAddresses[link]));
+                addresses[link] = resolve(ringAddresses[link]);
                 if (addresses[link] == null && !allowsUnresolved) {
                     throw file.invalid(prefix + "ring" + link + "_addr", unresolved(ringAddresses[link]));
                 }
@@ -75,6 +83,13 @@ record NodelistReader(
                 Collections.unmodifiableList(Arrays.asList(ringAddresses)),
                 Collections.unmodifiableList(Arrays.asList(addresses)),
                 (int) file.keys().getU32(prefix + "quorum_votes", 1));
+    }
+
+    /** Prefers the address in use while the name still has it, because a name server may rotate the order. */
+    private InetAddress resolve(final String name) {
+        return ipVersion.choose(host.resolve(name).stream()
+                .sorted(Comparator.comparing(address -> !address.equals(inUse.get(name))))
+                .toList());
     }
 
     /** Returns the error text for an address that does not resolve. */

@@ -3,6 +3,7 @@ package org.gatun.engine.config;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.gatun.engine.config.parser.TextFiles;
 import org.gatun.engine.log.Loggers;
 import org.gatun.natives.linux.LinuxException;
@@ -14,6 +15,9 @@ import org.slf4j.Logger;
 final class SystemHostResolver implements HostResolver {
     private static final Logger LOG = Loggers.get("MAIN");
 
+    /** The addresses are polled, so only the first of several failures in a row is logged. */
+    private final AtomicBoolean isFailing = new AtomicBoolean();
+
     @Override
     public String nodeName() {
         return TextFiles.readOrEmpty(Path.of("/proc/sys/kernel/hostname")).strip();
@@ -22,11 +26,15 @@ final class SystemHostResolver implements HostResolver {
     @Override
     public List<InetAddress> interfaceAddresses() {
         try {
-            return NetworkInterfaces.getifaddrs().stream()
+            final List<InetAddress> addresses = NetworkInterfaces.getifaddrs().stream()
                     .map(NetworkInterfaces.InterfaceAddress::address)
                     .toList();
+            isFailing.set(false);
+            return addresses;
         } catch (final LinuxException e) {
-            LOG.error("Cannot list the addresses of this host: {}", e.getMessage());
+            if (!isFailing.getAndSet(true)) {
+                LOG.error("Cannot list the addresses of this host: {}", e.getMessage());
+            }
             return List.of();
         }
     }

@@ -103,13 +103,30 @@ public final class TotemConfigReader {
                         .toUpperCase(Locale.ROOT));
         final IpVersion ipVersion =
                 IpVersion.of(keys.getString("totem.ip_version", transport == TransportKind.UDP ? "ipv4" : "ipv6-4"));
-        final CryptoSettings crypto =
-                CryptoConfigReader.read(file, transport, before == null ? SharedKey.NONE : before.key());
+        final SharedKey inUse = before == null ? SharedKey.NONE : before.key();
+        final CryptoSettings crypto = CryptoConfigReader.read(file, transport, inUse);
+        try {
+            return read(transport, ipVersion, crypto);
+        } catch (final ConfigurationException e) {
+            crypto.key().eraseUnless(inUse);
+            throw e;
+        }
+    }
+
+    private TotemSettings read(final TransportKind transport, final IpVersion ipVersion, final CryptoSettings crypto)
+            throws ConfigurationException {
+        final ConfigMap keys = file.keys();
         if (keys.get("totem.nodeid") != null) {
             warnings.add("Ignoring totem.nodeid: the node id comes from the nodelist or is derived from the address.");
         }
 
-        final NodelistReader nodelist = new NodelistReader(file, transport, ipVersion, host, allowsUnresolvedPeers);
+        final NodelistReader nodelist = new NodelistReader(
+                file,
+                transport,
+                ipVersion,
+                host,
+                allowsUnresolvedPeers,
+                before == null ? Map.of() : before.resolvedNames());
         final List<NodeEntry> nodes =
                 nodelist.read().stream().map(this::keepFollowedAddresses).toList();
         final LinkConfigReader linkReader = new LinkConfigReader(file, transport, ipVersion, host, warnings);

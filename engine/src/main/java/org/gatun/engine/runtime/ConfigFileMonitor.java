@@ -3,130 +3,242 @@ package org.gatun.engine.runtime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.gatun.engine.config.ConfigDifference;
+import org.gatun.engine.config.ConfigReload;
+import org.gatun.engine.config.CryptoConfigReader;
+import org.gatun.engine.config.HostCheck;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.model.ConfigSummary.Finding;
+import org.gatun.engine.config.model.EffectiveConfig;
+import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.config.parser.FileErrorFormatter;
+import org.gatun.engine.service.votequorum.QuorumPrediction;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 
 /**
- * Compares {@code corosync.conf} with the keys that the engine has loaded from it. Confined to the ring thread; the file
- * is read in the background, if it has changed or had an error.
+ * Finds the drift between the running configuration and what the engine would load now, with {@link ConfigReload#compare}.
+ * It compares when a file, the host's name or its addresses have changed, and periodically, because a name server
+ * announces no change. Confined to the ring thread; all I/O runs in the background, one task at a time.
  */
 final class ConfigFileMonitor {
     static final long INTERVAL_NS = 1_000_000_000L;
+    /** The polls between two comparisons while nothing changes on this host. */
+    static final int REFRESH_POLLS = 30;
+    /** The polls after which an unfinished comparison is reported. */
+    static final int OVERDUE_POLLS = 60;
+    /** The polls between two comparisons while an error is reported. */
+    static final int RETRY_POLLS = 3;
 
-    private static final int KEYS_NAMED = 5;
+    private static final int NAMES_MAX = 5;
     /** A file that was copied here by mistake must not exhaust the heap. The largest cluster needs a tenth of this. */
     private static final int FILE_LENGTH_MAX = 1 << 20;
 
-    /**
-     * The state of the file.
-     *
-     * @param stamp changes whenever the file does, or is {@code null} if the file must be read again
-     * @param keys its keys, or {@code null} if it has an error
-     */
-    private record Contents(List<Object> stamp, ConfigMap keys, String error) {}
+    private static final Path HOSTS = Path.of("/etc/hosts");
 
-    private final BlockingTaskExecutor reader;
+    private final Supplier<EffectiveConfig> configuration;
     private final Runnable onChange;
-    private ConfigMap running;
-    /** The keys whose changes the last reload has ignored. */
-    private Collection<String> needRestart = List.of();
+    /** The running configuration, or {@code null} if it has changed since the last poll. */
+    private EffectiveConfig running;
 
-    private Contents file;
-    private boolean isReading;
+    private Map<Finding, String> findings = Map.of();
+    /** The polls since the unfinished task was submitted, including that one, or 0. */
+    private int busyPolls;
 
     /**
-     * Creates a monitor, which takes the file to be unchanged until {@link #poll}.
+     * Creates a monitor, which has no findings until {@link #poll}.
      *
-     * @param loaded the keys as they were in the file, without derived ones
-     * @param onChange called when {@link #drift} may have changed through a poll
+     * @param configuration returns the running configuration, with keys that are never modified
+     * @param onChange called when a poll has changed the {@link #findings}
      */
-    ConfigFileMonitor(final ConfigMap loaded, final BlockingTaskExecutor reader, final Runnable onChange) {
-        this.reader = reader;
+    ConfigFileMonitor(final Supplier<EffectiveConfig> configuration, final Runnable onChange) {
+        this.configuration = configuration;
         this.onChange = onChange;
-        running = loaded;
-        file = new Contents(null, loaded, null);
     }
 
-    /** Records the keys of a successful reload, of which the engine has ignored some. */
-    void onReload(final ConfigMap loaded, final Collection<String> ignored) {
-        final ConfigMap before = running;
-        running = loaded.copy();
-        for (final String key : ignored) {
-            if (before.get(key) == null) {
-                running.delete(key);
-            } else {
-                running.put(key, before.get(key));
+    /** Records that the running configuration has changed. The result of an unfinished comparison is discarded. */
+    void invalidate() {
+        running = null;
+    }
+
+    /** Records a successful reload, which leaves only the differences in the keys that it has ignored. */
+    void onReload(final List<String> ignored) {
+        invalidate();
+        findings = Map.of(Finding.RESTART, someOf(ignored));
+    }
+
+    Map<Finding, String> findings() {
+        return findings;
+    }
+
+    /**
+     * Starts a check, unless the last one still waits for the disk or a name server.
+     *
+     * @param background an executor for this alone, so that a hung check delays no reload
+     */
+    void poll(final Reader reader, final BlockingTaskExecutor background, final int[] members) {
+        if (busyPolls++ > 0) {
+            if (busyPolls > OVERDUE_POLLS) {
+                publish(Map.of(Finding.INVALID, "the disk or a name server does not respond"));
             }
-        }
-        needRestart = ignored;
-        file = new Contents(null, loaded, null);
-    }
-
-    /** Starts to check the file, unless the last check still waits for the disk. */
-    void poll(final Path path) {
-        if (isReading) {
             return;
         }
-        isReading = true;
-        final Contents known = file;
-        reader.execute(
+        if (running == null) {
+            running = configuration.get();
+        }
+        final EffectiveConfig compared = running;
+        background.execute(
                 () -> {
-                    final Contents read = read(path, known);
+                    final Map<Finding, String> found = reader.check(compared, members);
                     return () -> {
-                        isReading = false;
-                        if (read != known && !read.equals(file)) {
-                            file = read;
-                            onChange.run();
+                        busyPolls = 0;
+                        if (running != null) {
+                            publish(found);
                         }
                     };
                 },
-                () -> isReading = false);
+                () -> busyPolls = 0);
     }
 
-    private static Contents read(final Path path, final Contents known) {
-        try {
-            final BasicFileAttributes now = Files.readAttributes(path, BasicFileAttributes.class);
-            final List<Object> stamp = List.of(now.fileKey(), now.lastModifiedTime(), now.size());
-            if (now.size() > FILE_LENGTH_MAX) {
-                return new Contents(null, null, path + ": it has " + now.size() + " bytes, too many to compare");
+    private void publish(final Map<Finding, String> found) {
+        if (!found.equals(findings)) {
+            findings = found;
+            onChange.run();
+        }
+    }
+
+    /** Lists the first few of the selected differences. */
+    static String summarise(final List<ConfigDifference> differences, final Predicate<ConfigDifference> isSelected) {
+        return someOf(differences.stream()
+                .filter(isSelected)
+                .map(ConfigDifference::summary)
+                .toList());
+    }
+
+    private static String someOf(final List<String> names) {
+        return String.join(", ", names.subList(0, Math.min(names.size(), NAMES_MAX)))
+                + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
+    }
+
+    /** The part that may block. Confined to the background thread. */
+    static final class Reader {
+        private final Path path;
+        private final HostResolver host;
+        private final boolean isEmbedded;
+        private final Map<Finding, String> found = new EnumMap<>(Finding.class);
+        private Path keyFile;
+        private List<Object> lastStamp = List.of();
+        private int pollsLeft;
+        private boolean hasFailed;
+        /** The file's keys if they change nodes or votes, otherwise {@code null}. */
+        private ConfigMap votingKeys;
+
+        Reader(final Path path, final HostResolver host, final boolean isEmbedded) {
+            this.path = path;
+            this.host = host;
+            this.isEmbedded = isEmbedded;
+        }
+
+        private Map<Finding, String> check(final EffectiveConfig running, final int[] members) {
+            boolean hasChanged = false;
+            try {
+                final List<Path> files = new ArrayList<>(ConfigFile.accessFilesOf(path));
+                files.add(path);
+                final List<Object> stamp = new ArrayList<>(
+                        List.of(running.keys(), host.nodeName(), host.interfaceAddresses(), stamp(HOSTS)));
+                files.forEach(file -> stamp.add(stamp(file)));
+                stamp.add(keyFile == null ? "" : stamp(keyFile));
+                hasChanged = !stamp.equals(lastStamp);
+                if (hasChanged || --pollsLeft <= 0) {
+                    lastStamp = stamp;
+                    pollsLeft = REFRESH_POLLS;
+                    checkLengths(files);
+                    compare(running);
+                    hasFailed = false;
+                }
+            } catch (final ConfigurationException e) {
+                // If nothing has changed here, one failure may be a lost query or a lack of descriptors.
+                if (hasChanged || hasFailed) {
+                    found.clear();
+                    found.put(Finding.INVALID, e.getMessage());
+                    votingKeys = null;
+                    pollsLeft = RETRY_POLLS;
+                }
+                hasFailed = true;
             }
-            // A read would consume the contents of a pipe.
-            return stamp.equals(known.stamp) || now.isOther()
-                    ? known
-                    : new Contents(stamp, ConfigFile.read(path).keys(), null);
-        } catch (final IOException e) {
-            return new Contents(null, null, path + ": " + FileErrorFormatter.reason(e));
-        } catch (final ConfigurationException e) {
-            // The error may be temporary, such as a lack of descriptors.
-            return new Contents(null, null, e.getMessage());
+            if (votingKeys != null) {
+                final int self = running.totem().localNode().nodeId();
+                final Set<Integer> present = Arrays.stream(members).boxed().collect(Collectors.toSet());
+                found.put(
+                        Finding.VOTES,
+                        Stream.of(false, true)
+                                .map(deviceVotes -> QuorumPrediction.of(votingKeys, self, present, deviceVotes))
+                                .map(prediction -> prediction.quorum() + " " + prediction.votes())
+                                .collect(Collectors.joining(" ")));
+            }
+            return Map.copyOf(found);
         }
-    }
 
-    /** Returns the error in the file, or the keys in which it differs from the running ones, or an empty string. */
-    String drift() {
-        if (file.keys == null) {
-            return file.error;
+        private void compare(final EffectiveConfig running) throws ConfigurationException {
+            if (isSpecial(path)) {
+                return;
+            }
+            final ConfigFile file = ConfigFile.read(path);
+            keyFile = CryptoConfigReader.keyFile(file);
+            if (keyFile != null && isSpecial(keyFile)) {
+                return;
+            }
+            final ConfigReload reload = ConfigReload.compare(file, running, host, isEmbedded);
+            final TotemSettings totem = reload.effective().totem();
+            final List<ConfigDifference> differences =
+                    reload.differences(running.totem().key().fingerprint());
+            totem.key().eraseUnless(running.totem().key());
+            found.clear();
+            found.put(Finding.FILE, summarise(differences, one -> one.kind() != ConfigDifference.Kind.NEEDS_RESTART));
+            found.put(Finding.RESTART, someOf(reload.ignoredKeys()));
+            found.put(
+                    Finding.HOST,
+                    someOf(HostCheck.problems(totem.nodes(), totem.localNode().nodeId(), isEmbedded, host)));
+            found.values().removeIf(String::isEmpty);
+            final boolean changesVotes = differences.stream()
+                    .anyMatch(
+                            one -> one.key().startsWith("quorum.") || one.key().startsWith("nodelist."));
+            votingKeys = changesVotes && file.keys().get("quorum.provider") != null ? file.keys() : null;
         }
-        final List<String> keys = Stream.concat(file.keys.list("").stream(), running.list("").stream())
-                .distinct()
-                // These also come from other files, whose changes are not noticed.
-                .filter(key -> !key.startsWith("uidgid."))
-                .filter(key -> !Objects.equals(file.keys.get(key), running.get(key)))
-                .sorted()
-                .toList();
-        return keys.stream()
-                        .limit(KEYS_NAMED)
-                        .map(key -> needRestart.contains(key) ? key + " (needs a restart)" : key)
-                        .collect(Collectors.joining(", "))
-                + (keys.size() > KEYS_NAMED ? " and " + (keys.size() - KEYS_NAMED) + " more" : "");
+
+        private static void checkLengths(final List<Path> files) throws ConfigurationException {
+            for (final Path file : files) {
+                final long length = file.toFile().length();
+                if (length > FILE_LENGTH_MAX) {
+                    throw new ConfigurationException(file + ": it has " + length + " bytes, too many to compare");
+                }
+            }
+        }
+
+        /** A read would consume the contents of a pipe. */
+        private static boolean isSpecial(final Path file) {
+            return Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file);
+        }
+
+        /** Returns a value that changes with a file's content or permissions, even if its modification time is preserved. */
+        private static Object stamp(final Path file) {
+            try {
+                return Files.readAttributes(file, "unix:fileKey,ctime,size");
+            } catch (final IOException e) {
+                return FileErrorFormatter.reason(e);
+            }
+        }
     }
 }

@@ -180,7 +180,7 @@ public final class Engine implements EngineControl {
             history.persistIn(new HistoryFile(process.stateDirectory(), nodeId, disk));
         }
         housekeeping.addAll(process.agents());
-        housekeeping.addAll(live.agents());
+        housekeeping.addAll(live.agents(this::background));
         housekeeping.addAll(environment.agents(live::totem, statistics));
         // Last, because it also reads the transport's deadline, which the others may change.
         housekeeping.add(ringAgent::maintainTransport);
@@ -345,6 +345,11 @@ public final class Engine implements EngineControl {
     @Override
     public int[] successors() {
         return live.successors();
+    }
+
+    @Override
+    public void onQuorumDeviceStart() {
+        live.onQuorumDeviceStart();
     }
 
     @Override

@@ -19,15 +19,9 @@ import org.slf4j.Logger;
  *
  * @param source the source to read on reload
  * @param file the keys with their source locations; its map is {@link #keys()}
- * @param loaded the keys as they were read, without derived ones
  */
 public record EngineConfiguration(
-        ConfigSource source,
-        ConfigFile file,
-        ConfigMap loaded,
-        SystemSettings system,
-        GatunSettings gatun,
-        TotemSettings totem) {
+        ConfigSource source, ConfigFile file, SystemSettings system, GatunSettings gatun, TotemSettings totem) {
     private static final Logger LOGGER = Loggers.get("MAIN");
 
     /**
@@ -44,7 +38,6 @@ public record EngineConfiguration(
             final TotemConfigReader reader,
             final Path defaultStateDirectory)
             throws ConfigurationException {
-        final ConfigMap loaded = file.keys().copy();
         MisspelledKey.logAll(file);
         final SystemSettings system = SystemSettings.read(file, defaultStateDirectory);
         final GatunSettings gatun = GatunSettings.read(file);
@@ -56,7 +49,7 @@ public record EngineConfiguration(
         }
         QuorumSettings.check(file);
         totem.publish(file.keys());
-        return new EngineConfiguration(source, file, loaded, system, gatun, totem);
+        return new EngineConfiguration(source, file, system, gatun, totem);
     }
 
     /** Returns the typed keys, which become the node's live cmap. */

@@ -1,13 +1,16 @@
 package org.gatun.engine.runtime;
 
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.gatun.engine.config.ConfigDifference;
 import org.gatun.engine.config.ConfigReload;
 import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.MisspelledKey;
@@ -15,10 +18,10 @@ import org.gatun.engine.config.ReloadRules;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.ConfigSummary;
+import org.gatun.engine.config.model.ConfigSummary.Finding;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.IpAddressFormatter;
-import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TotemTunables;
@@ -53,6 +56,9 @@ final class LiveConfiguration {
     private static final String STATUS = "config.reload_status";
     private static final String ERROR_MESSAGE = "config.reload_error_message";
     private static final String REMOVED = "it has been removed, and has no quorum without a remaining node; ";
+    /** The keys whose change by a client is drift. A temporary {@code logging.debug} is not. */
+    private static final List<String> CLIENT_SETTINGS = List.of("totem.", "quorum.");
+
     private static final int ERROR_LOG_BURST = 10;
     private static final ConfigValue YES = ConfigValue.ofU8(1);
     private static final ConfigValue NO = ConfigValue.ofU8(0);
@@ -78,6 +84,9 @@ final class LiveConfiguration {
     private boolean changing;
     /** How often the file check has found the current reload unfinished. */
     private int reloadChecks;
+
+    /** The quorum device's keys when it last registered, or {@code null} if it has not. */
+    private ConfigMap deviceKeysAtStart;
 
     private int[] successors = {};
     /** Why the last reload was refused or is overdue, or an empty string. */
@@ -110,13 +119,16 @@ final class LiveConfiguration {
         this.reader = reader;
         this.summaries = summaries;
         this.conditions = conditions;
-        this.fileMonitor = new ConfigFileMonitor(configuration.loaded(), reader, this::publishSummary);
+        this.fileMonitor = new ConfigFileMonitor(this::running, this::publishSummary);
         this.effective = new EffectiveConfig(keys.copy(), configuration.totem());
         if (totem().knet() != null) {
             updateKeyFingerprint();
         }
         keys.track("totem.", ConfigMap.TRACK_ALL, (key, event, now, before) -> totemKeyChanged());
         keys.track("logging.", ConfigMap.TRACK_ALL, (key, event, now, before) -> loggingKeyChanged());
+        for (final String prefix : CLIENT_SETTINGS) {
+            keys.track(prefix, ConfigMap.TRACK_ALL, (key, event, now, before) -> fileMonitor.invalidate());
+        }
         for (final String prefix : List.of("runtime.config.totem.", "quorum.", "nodelist.")) {
             keys.track(prefix, ConfigMap.TRACK_ALL, (key, event, now, before) -> publishSummary());
         }
@@ -125,8 +137,39 @@ final class LiveConfiguration {
 
     private void publishSummary() {
         if (!changing) {
-            summaries.accept(ConfigSummary.of(keys, totem().nodes(), refusal, fileMonitor.drift()));
+            final Map<Finding, String> findings = new HashMap<>(fileMonitor.findings());
+            findings.put(Finding.REFUSED, refusal);
+            if (deviceKeysAtStart != null) {
+                findings.put(
+                        Finding.DEVICE,
+                        ConfigFileMonitor.summarise(
+                                ConfigDifference.ofKeys(deviceKeysAtStart, deviceKeys()),
+                                ConfigDifference::needsDeviceRestart));
+            }
+            summaries.accept(ConfigSummary.of(keys, totem().nodes(), findings));
         }
+    }
+
+    /** See {@link EngineControl#onQuorumDeviceStart}. */
+    void onQuorumDeviceStart() {
+        deviceKeysAtStart = deviceKeys();
+        publishSummary();
+    }
+
+    private ConfigMap deviceKeys() {
+        final ConfigMap device = new ConfigMap();
+        keys.list("quorum.device.").forEach(key -> device.put(key, keys.get(key)));
+        return device;
+    }
+
+    /** Returns the effective configuration, with the keys that clients have changed since it was loaded. */
+    private EffectiveConfig running() {
+        final ConfigMap running = effective.keys().copy();
+        for (final String prefix : CLIENT_SETTINGS) {
+            running.list(prefix).forEach(running::delete);
+            keys.list(prefix).forEach(key -> running.put(key, keys.get(key)));
+        }
+        return new EffectiveConfig(running, totem());
     }
 
     /** Returns the effective nodes, links and timers. */
@@ -134,13 +177,18 @@ final class LiveConfiguration {
         return effective.totem();
     }
 
-    /** Creates the agents that keep the configuration current. Call once. */
-    List<Agent> agents() {
+    /** Creates the agents that keep the configuration current, with executors by name from {@code threads}. Call once. */
+    List<Agent> agents(final Function<String, BlockingTaskExecutor> threads) {
         final List<Agent> agents = new ArrayList<>();
-        configuration
-                .source()
-                .path()
-                .ifPresent(path -> agents.add(new PeriodicAgent(ConfigFileMonitor.INTERVAL_NS, () -> checkFile(path))));
+        configuration.source().path().ifPresent(path -> {
+            final ConfigFileMonitor.Reader files =
+                    new ConfigFileMonitor.Reader(path, process.resolver(), process.followsPeers());
+            final BlockingTaskExecutor background = threads.apply("config-monitor");
+            agents.add(new PeriodicAgent(ConfigFileMonitor.INTERVAL_NS, () -> {
+                fileMonitor.poll(files, background, ring.members());
+                checkReload();
+            }));
+        });
         if (process.followsPeers()) {
             agents.add(new PeerAddressMonitor(
                             this::totem, transport.knetLinks(), process.resolver(), reader, this::moveLink)
@@ -149,8 +197,7 @@ final class LiveConfiguration {
         return agents;
     }
 
-    private void checkFile(final Path path) {
-        fileMonitor.poll(path);
+    private void checkReload() {
         if (!waiting.isEmpty() && reloadChecks++ * ConfigFileMonitor.INTERVAL_NS > tokenTimeoutMs() * 1_000_000L) {
             refusal = "it has not finished, because the disk or a name server does not respond";
             publishSummary();
@@ -167,21 +214,14 @@ final class LiveConfiguration {
         transport.reconfigure(totem().withPeerAddress(link.nodeId(), link.link(), null));
         transport.reconfigure(moved);
         effective = new EffectiveConfig(effective.keys(), moved, effective.logging());
+        fileMonitor.invalidate();
         return true;
     }
 
     /** Returns {@code name=address} for the host names in the nodelist, separated by spaces. */
     ConfigValue resolvedNames() {
-        final List<String> pairs = new ArrayList<>();
-        for (final NodeEntry node : totem().nodes()) {
-            for (int link = 0; link < node.addresses().size(); link++) {
-                final InetAddress address = node.addresses().get(link);
-                if (address != null && node.hasHostName(link)) {
-                    pairs.add(node.ringAddresses().get(link) + '=' + IpAddressFormatter.of(address));
-                }
-            }
-        }
-        return ConfigValue.ofString(StatisticsMap.join(pairs.stream()));
+        return ConfigValue.ofString(StatisticsMap.join(totem().resolvedNames().entrySet().stream()
+                .map(name -> name.getKey() + '=' + IpAddressFormatter.of(name.getValue()))));
     }
 
     int tokenTimeoutMs() {
@@ -232,7 +272,6 @@ final class LiveConfiguration {
             int[] remaining = {};
             try {
                 final ConfigFile file = configuration.source().read();
-                final ConfigMap loaded = file.keys().copy();
                 MisspelledKey.logAll(file);
                 remaining = ConfigReload.successors(file, before, process.resolver(), process.followsPeers(), atStart);
                 final ConfigReload fresh =
@@ -250,7 +289,7 @@ final class LiveConfiguration {
                         // DLM has started meanwhile, with the old addresses.
                         readFile();
                     } else {
-                        commitReload(fresh, loaded, cryptoId, canLog);
+                        commitReload(fresh, cryptoId, canLog);
                     }
                 };
             } catch (final ConfigurationException e) {
@@ -283,8 +322,7 @@ final class LiveConfiguration {
         }
     }
 
-    private void commitReload(
-            final ConfigReload fresh, final ConfigMap loaded, final long cryptoId, final boolean canLog) {
+    private void commitReload(final ConfigReload fresh, final long cryptoId, final boolean canLog) {
         previousCrypto = activeCrypto();
         final KeyRotation keyRotation = transport.keyRotation();
         final KeyRotation.LoadResult crypto = keyRotation == null
@@ -302,7 +340,7 @@ final class LiveConfiguration {
         fresh.warnings().forEach(LOG::warn);
         keys.put(IN_PROGRESS, YES);
         fresh.commit(keys);
-        fileMonitor.onReload(loaded, fresh.ignoredKeys());
+        fileMonitor.onReload(fresh.ignoredKeys());
         refusal = "";
         successors = new int[0];
         apply(canLog ? fresh.effective() : fresh.effective().with(effective.logging()));

@@ -41,6 +41,9 @@ public interface EngineControl {
     /** Returns the effective token timeout in milliseconds. */
     int tokenTimeoutMs();
 
+    /** Reports that a quorum device asks to register, so it has just read its settings. */
+    default void onQuorumDeviceStart() {}
+
     /** Returns true while this node synchronises a ring without quorum because a quorum has evicted it. */
     boolean isEvicted();
 

@@ -109,7 +109,7 @@ public interface RingTransport extends TotemTransport, TransportControl, AutoClo
         return FIXED_ADDRESSES;
     }
 
-    /** Returns the keys of changed addresses with the peers that have not confirmed them, separated by commas. */
+    /** Returns the links whose new addresses the peer has not confirmed, separated by commas. */
     default String pendingAddressChanges() {
         return "";
     }

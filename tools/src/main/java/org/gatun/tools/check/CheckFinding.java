@@ -1,6 +1,10 @@
 package org.gatun.tools.check;
 
+import java.util.List;
 import java.util.Locale;
+import org.gatun.engine.config.HostCheck;
+import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.tools.text.Json;
 
 /**
@@ -30,6 +34,13 @@ public record CheckFinding(Level level, String key, String text) {
 
     static CheckFinding note(final String key, final String text) {
         return new CheckFinding(Level.NOTE, key, text);
+    }
+
+    /** Returns a warning for each way in which this host differs from its entry; see {@link HostCheck#problems}. */
+    static List<CheckFinding> ofHost(final List<NodeEntry> nodes, final int nodeId, final HostResolver host) {
+        return HostCheck.problems(nodes, nodeId, false, host).stream()
+                .map(text -> warning("this host", text))
+                .toList();
     }
 
     boolean isNote() {

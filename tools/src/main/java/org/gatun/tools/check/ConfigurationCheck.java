@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.gatun.engine.config.ComparableSettings.Setting;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.KeyConsistencyRule;
 import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.runtime.logging.LogFile;
-import org.gatun.tools.check.ComparableSettings.Setting;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.TerminalText;
 
@@ -48,6 +48,9 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
                 if (i == 0) {
                     findings.addAll(file.loopbackWarnings());
                     findings.addAll(HostPlatform.LOCAL.checkLocalCopy(path));
+                }
+                if (i == 0 && engine.isEmpty()) {
+                    findings.addAll(CheckFinding.ofHost(file.nodes(), 0, host));
                 }
                 if (file.lacksKey()) {
                     findings.add(CheckFinding.warning(

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import org.gatun.engine.config.ComparableSettings;
+import org.gatun.engine.config.ComparableSettings.Setting;
 import org.gatun.engine.config.CryptoConfigReader;
 import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.MisspelledKey;
@@ -21,7 +23,6 @@ import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TotemTunables;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.tools.check.ComparableSettings.Setting;
 
 /**
  * A node's validated {@code corosync.conf} and authkey, for comparison with other nodes. It holds effective values, so
@@ -62,9 +63,7 @@ record NodeConfigFiles(
             }
             lacksKey = !Files.exists(keyFile);
             if (lacksKey) {
-                // Substitute a placeholder for the missing authkey, so that everything else can still be checked.
-                keys.delete(KEY_FILE);
-                keys.put(KEY, ConfigValue.ofString(PLACEHOLDER_KEY));
+                useAnyKey(keys);
             } else {
                 keys.put(KEY_FILE, ConfigValue.ofString(keyFile.toString()));
             }
@@ -79,6 +78,12 @@ record NodeConfigFiles(
                 isEncrypted && lacksKey,
                 ComparableSettings.of(keys, key -> !key.startsWith(TotemTunables.EFFECTIVE_PREFIX)),
                 totem.nodes());
+    }
+
+    /** Substitutes a placeholder for the authkey, so that everything else can be read without it. */
+    static void useAnyKey(final ConfigMap keys) {
+        keys.delete(KEY_FILE);
+        keys.put(KEY, ConfigValue.ofString(PLACEHOLDER_KEY));
     }
 
     private static void putEffectiveValues(final TotemSettings totem, final ConfigMap keys, final boolean hasKey) {

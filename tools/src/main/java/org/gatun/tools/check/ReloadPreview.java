@@ -1,16 +1,13 @@
 package org.gatun.tools.check;
 
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.Optional;
+import org.gatun.engine.config.ConfigDifference;
 import org.gatun.engine.config.ConfigReload;
 import org.gatun.engine.config.KeyConsistencyRule;
 import org.gatun.engine.config.ReloadRules;
@@ -18,9 +15,6 @@ import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.EffectiveConfig;
-import org.gatun.engine.config.model.IpAddressFormatter;
-import org.gatun.engine.config.model.KnetSettings;
-import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.config.model.TotemSettings;
@@ -29,9 +23,9 @@ import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.votequorum.QuorumPrediction;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.tools.check.ComparableSettings.Setting;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.observe.QuorumRisk;
 
 /**
  * Predicts the effect of reloading a file on the local engine, by running the engine's own reload logic on a copy of
@@ -55,6 +49,8 @@ final class ReloadPreview {
         oldKeys = engine.keys();
         file = ConfigFile.read(path);
         final ConfigFile running = ConfigFile.of("the running engine", engine.keys());
+        // The file of the running key may be gone. Its fingerprint is compared instead.
+        NodeConfigFiles.useAnyKey(running.keys());
         // A name may have had another address when the engine resolved it. C corosync does not publish that.
         final NodelistHostResolver oldNames =
                 names.withResolved(Objects.toString(engine.statistics().get("stats.engine.resolved_names"), ""));
@@ -74,19 +70,22 @@ final class ReloadPreview {
     static List<CheckFinding> of(final EngineState engine, final Path path, final NodelistHostResolver names)
             throws ConfigurationException {
         final ReloadPreview preview = new ReloadPreview(engine, path, names);
-        preview.changes();
-        preview.movedNames();
-        preview.key();
+        // C corosync publishes no fingerprint.
+        preview.reload
+                .differences(Objects.toString(engine.statistics().get("stats.engine.key_fingerprint"), ""))
+                .forEach(preview::describe);
         // C corosync keeps its old knet ping timers when a reload changes the token timeout. That alone is no change.
         if (!preview.findings.isEmpty()) {
             preview.effectiveTimers();
-        }
-        preview.restarts();
-        if (!preview.findings.isEmpty()) {
+            preview.restartAdvice();
             preview.version();
             preview.members();
-            preview.votes();
         }
+        preview.votes();
+        preview.findings.addAll(CheckFinding.ofHost(
+                preview.reload.effective().totem().nodes(),
+                preview.before.localNode().nodeId(),
+                names.names()));
         if (engine.isCryptoChangePending()) {
             preview.findings.add(CheckFinding.warning(NodeConfigFiles.KEY, ClusterHealth.KEY_ROTATION_PENDING));
         }
@@ -107,64 +106,39 @@ final class ReloadPreview {
                 Integer.parseUnsignedInt(Objects.toString(engine.statistics().get("stats.engine.dlm_node"), "0")));
     }
 
-    private void changes() {
-        final Predicate<String> isConfigured =
-                key -> !key.startsWith("runtime.") && !key.equals(LOCAL_POSITION) && !key.endsWith(".bindnetaddr");
-        final SortedMap<String, Setting> old = ComparableSettings.of(oldKeys, isConfigured);
-        final SortedMap<String, Setting> now = ComparableSettings.of(keys, isConfigured);
-        final Set<String> names = new TreeSet<>(old.keySet());
-        names.addAll(now.keySet());
-        for (final String name : names) {
-            final Setting from = old.get(name);
-            final Setting to = now.get(name);
-            if (from == null || to == null || !from.text().equals(to.text())) {
-                final String key = to == null ? from.key() : to.key();
-                final String effect = KeyConsistencyRule.of(key).whenChanged();
-                final String text = text(name, from) + " -> " + text(name, to) + " (" + file.where(key) + ')';
-                findings.add(
-                        effect == null
-                                ? CheckFinding.note(name, text)
-                                : CheckFinding.warning(name, text + ": " + effect));
+    private void describe(final ConfigDifference difference) {
+        final String name = difference.name();
+        final String change = difference.from() + " -> " + difference.to();
+        final String where = " (" + file.where(difference.key()) + ')';
+        final KeyConsistencyRule rule = KeyConsistencyRule.of(difference.key());
+        switch (difference.kind()) {
+            case SETTING -> {
+                // The engine's keys include those of services and clients, which a reload leaves alone.
+                if (!difference.to().equals(ConfigDifference.UNSET) || keys.get(name) == null) {
+                    final String device = difference.needsDeviceRestart() ? ", once corosync-qdevice restarts" : "";
+                    add(name, change + where + device, rule.whenChanged());
+                }
             }
-        }
-    }
-
-    /** Reports the unchanged host names that now resolve to other addresses. */
-    private void movedNames() {
-        for (final NodeEntry node : reload.effective().totem().nodes()) {
-            final NodeEntry old = Objects.requireNonNullElse(before.node(node.nodeId()), node);
-            for (int link = 0; link < node.addresses().size(); link++) {
-                final String name = node.ringAddresses().get(link);
-                final InetAddress from = old.addresses().get(link);
-                final InetAddress to = node.addresses().get(link);
-                if (name != null && name.equals(old.ringAddresses().get(link)) && !to.equals(from)) {
-                    findings.add(CheckFinding.note(
-                            node.addressKey(link),
-                            IpAddressFormatter.of(from) + " -> " + IpAddressFormatter.of(to) + ", because " + name
-                                    + " now resolves to that address"));
+            case ADDRESS -> add(name, change + ", because the name now resolves to that address", null);
+            case SECRET_KEY -> add(name, "sha256 " + change, rule.whenChanged());
+            case NEEDS_RESTART -> {
+                final String text = "remains " + difference.from() + " until the engine restarts, then becomes "
+                        + difference.to() + where;
+                if (rule.agreement() == KeyConsistencyRule.Agreement.NEEDED) {
+                    add(
+                            name,
+                            text + "; stop all engines before starting any with the new value, which interrupts quorum",
+                            rule.whenNodesDiffer());
+                } else {
+                    add(name, text, null);
                 }
             }
         }
     }
 
-    private static String text(final String name, final Setting setting) {
-        return setting == null ? "unset" : name.equals(NodeConfigFiles.KEY) ? "(secret key)" : setting.text();
-    }
-
-    /** Detects a changed authkey. Its path or content may have changed since the engine read it. */
-    private void key() {
-        final KnetSettings knet = reload.effective().totem().knet();
-        // C corosync publishes no fingerprint.
-        final String old = Objects.toString(engine.statistics().get("stats.engine.key_fingerprint"), "");
-        if (knet != null
-                && !old.isEmpty()
-                && knet.crypto().isEnabled()
-                && !old.equals(knet.crypto().key().fingerprint())) {
-            findings.add(CheckFinding.warning(
-                    NodeConfigFiles.KEY,
-                    "sha256 " + old + " -> " + knet.crypto().key().fingerprint() + ": "
-                            + KeyConsistencyRule.of(NodeConfigFiles.KEY).whenChanged()));
-        }
+    /** Adds a warning, or a note if {@code harm} is {@code null}. */
+    private void add(final String name, final String text, final String harm) {
+        findings.add(harm == null ? CheckFinding.note(name, text) : CheckFinding.warning(name, text + ": " + harm));
     }
 
     /** Reports changes of the effective timers, including derived ones. */
@@ -194,24 +168,11 @@ final class ReloadPreview {
         }
     }
 
-    /** Reports changes that take effect only after a restart. */
-    private void restarts() {
-        for (final String key : reload.ignoredKeys()) {
-            final ConfigValue old = oldKeys.get(key);
-            final ConfigValue wanted = file.keys().get(key);
-            final KeyConsistencyRule rule = KeyConsistencyRule.of(key);
-            final String text = "remains " + (old == null ? "unset" : old.plain())
-                    + " until the engine restarts, then becomes "
-                    + (wanted == null ? "unset" : wanted.plain()) + " (" + file.where(key) + ')';
-            findings.add(
-                    rule.agreement() == KeyConsistencyRule.Agreement.NEEDED
-                            ? CheckFinding.warning(
-                                    key,
-                                    text + "; stop all engines before starting any with the new value: "
-                                            + rule.whenNodesDiffer())
-                            : CheckFinding.note(key, text));
-        }
+    private void restartAdvice() {
         if (!reload.ignoredKeys().isEmpty()) {
+            new QuorumRisk(engine)
+                    .ofRestart(List.of(before.localNode().nodeId()))
+                    .ifPresent(risk -> findings.add(CheckFinding.warning("restart", risk)));
             HostPlatform.LOCAL.restartAdvice().ifPresent(advice -> findings.add(CheckFinding.note("restart", advice)));
         }
     }
@@ -253,14 +214,13 @@ final class ReloadPreview {
                 .forEach(problem -> findings.add(
                         CheckFinding.warning(problem.key(), problem.text() + " (until the engine restarts)")));
         final int id = before.localNode().nodeId();
-        final QuorumPrediction now = engine.predictQuorum(engine.keys(), id, engine.members());
+        final QuorumRisk risk = new QuorumRisk(engine);
+        final QuorumPrediction now = risk.current();
         final QuorumPrediction then = engine.predictQuorum(keys, id, engine.members());
-        if (then.votes() < then.quorum()) {
-            findings.add(CheckFinding.error(
-                    "quorum",
-                    "would be lost: it needs " + then.quorum() + " votes, and the members of the ring have "
-                            + then.votes()));
-        } else if (!then.equals(now)) {
+        final Optional<String> loss = risk.ofReload(then);
+        if (loss.isPresent()) {
+            findings.add(CheckFinding.error("quorum", loss.get()));
+        } else if (then.quorum() != now.quorum() || !findings.isEmpty() && then.votes() != now.votes()) {
             findings.add(CheckFinding.note(
                     "quorum",
                     "needs " + then.quorum() + " votes instead of " + now.quorum()

@@ -157,7 +157,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
                         "expected-votes-forced",
                         "the expected votes are forced to " + expected + ", but the configuration gives " + configured
                                 + (isLower ? ": two partitions can both be quorate" : ": quorum is lost sooner")
-                                + ". To restore them, run corosync-cfgtool -R");
+                                + QuorumRisk.withReload(state, ". To restore them, run corosync-cfgtool -R"));
             }
         }
 

@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
+import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.engine.config.model.ConfigSummary;
+import org.gatun.engine.config.model.ConfigSummary.Finding;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.tools.observe.ClusterHealth.Problem;
 import org.gatun.tools.observe.ClusterHealth.Severity;
@@ -19,6 +22,7 @@ import org.gatun.tools.text.TerminalText;
  */
 public final class ConfigDrift {
     private static final String RELOAD = "run corosync-cfgtool -R";
+    private static final int QUOTED_MAX = 3;
 
     private final EngineState state;
     private final Map<Integer, ConfigSummary> summaries = new LinkedHashMap<>();
@@ -37,29 +41,72 @@ public final class ConfigDrift {
     /** Returns the warnings about a snapshot. Each names the nodes, the keys and the remedy. */
     public static List<Problem> of(final EngineState state) {
         final ConfigDrift drift = new ConfigDrift(state);
+        final QuorumRisk risk = new QuorumRisk(state);
         drift.checkEach(
                 "reload-refused",
-                ConfigSummary::refusal,
-                "the last reload failed on %s: %s. Correct that before a node restarts, and " + RELOAD);
-        // A refusal explains the difference.
+                Finding.REFUSED,
+                "the last reload failed on %s: %s. Correct that before a node restarts, and " + RELOAD,
+                _ -> risk.ofReload());
         drift.checkEach(
                 "config-not-loaded",
-                summary -> summary.refusal().isEmpty() ? summary.fileDrift() : "",
-                "corosync.conf differs from the running configuration on %s: %s. Restore the file, or copy it to all nodes and "
-                        + RELOAD);
+                Finding.INVALID,
+                "the configuration cannot be loaded on %s: %s. Correct that before a node restarts",
+                _ -> Optional.empty());
+        drift.checkEach(
+                "config-not-loaded",
+                Finding.FILE,
+                "a restart would load another configuration on %s: %s. Undo the change, or make it on all nodes and "
+                        + RELOAD,
+                _ -> risk.ofReload());
+        drift.checkEach(
+                "config-not-loaded",
+                Finding.RESTART,
+                "a change of corosync.conf needs a restart on %s: %s. Undo it, or run gatun check and restart the engine",
+                risk::ofRestart);
+        drift.checkEach(
+                "host-mismatch",
+                Finding.HOST,
+                "the nodelist does not match the host of %s: %s. Correct the host or corosync.conf",
+                _ -> Optional.empty());
+        drift.checkEach(
+                "qdevice-outdated",
+                Finding.DEVICE,
+                "the quorum device still has its old settings on %s: %s. Restart corosync-qdevice there",
+                _ -> risk.ofDeviceRestart());
         drift.compareMembers();
         return drift.problems;
     }
 
-    /** Adds one warning for all nodes with a finding, and quotes that of the first. */
-    private void checkEach(final String id, final Function<ConfigSummary, String> finding, final String format) {
+    /** Adds one warning for all nodes with a finding. It quotes the different ones, and adds the risk of the remedy. */
+    private void checkEach(
+            final String id,
+            final Finding kind,
+            final String format,
+            final Function<List<Integer>, Optional<String>> risk) {
         final List<Integer> nodes = summaries.keySet().stream()
-                .filter(node -> !finding.apply(summaries.get(node)).isEmpty())
+                .filter(node -> !summaries.get(node).finding(kind).isEmpty() && isRelevant(node, kind))
                 .toList();
         if (!nodes.isEmpty()) {
-            final String first = finding.apply(summaries.get(nodes.getFirst())).replaceFirst("\\.$", "");
-            problems.add(new Problem(Severity.WARNING, id, format.formatted(labels(nodes), first), nodes));
+            final String quoted = nodes.stream()
+                    .map(node -> summaries.get(node).finding(kind).replaceFirst("\\.$", ""))
+                    .distinct()
+                    // Errors are long, and may differ only in a path.
+                    .limit(kind == Finding.REFUSED || kind == Finding.INVALID ? 1 : QUOTED_MAX)
+                    .collect(Collectors.joining(" / "));
+            final String text = QuorumRisk.append(format.formatted(labels(nodes), quoted), risk.apply(nodes));
+            problems.add(new Problem(Severity.WARNING, id, text, nodes));
         }
+    }
+
+    private boolean isRelevant(final int node, final Finding kind) {
+        return switch (kind) {
+            // A refusal explains the difference.
+            case FILE, INVALID, RESTART ->
+                summaries.get(node).finding(Finding.REFUSED).isEmpty();
+            case DEVICE ->
+                state.votes().containsKey(node) && state.votes().get(node).has(Flag.QDEVICE_REGISTERED);
+            default -> true;
+        };
     }
 
     private void compareMembers() {
@@ -88,7 +135,8 @@ public final class ConfigDrift {
                 "config-differs",
                 "the configuration differs between "
                         + groups.stream().map(this::labels).collect(Collectors.joining(" / ")) + " in "
-                        + String.join(", ", keys) + ". Copy the right corosync.conf to all nodes, and " + RELOAD,
+                        + String.join(", ", keys) + ". Copy the right corosync.conf to all nodes, and "
+                        + QuorumRisk.withReload(state, RELOAD),
                 groups.stream().flatMap(List::stream).sorted().toList())));
     }
 

@@ -177,7 +177,10 @@ final class MemberHealth {
         }
         final List<Integer> rekeying =
                 members(member -> number(text(member, "stats.engine.crypto_change_pending")) != 0);
-        warn("key-rotation-pending", elsewhere(rekeying) + ClusterHealth.KEY_ROTATION_PENDING, rekeying);
+        if (!rekeying.isEmpty()) {
+            final String remedy = QuorumRisk.withReload(state, ClusterHealth.KEY_ROTATION_PENDING);
+            warn("key-rotation-pending", elsewhere(rekeying) + remedy, rekeying);
+        }
     }
 
     /** Returns the start of a sentence about other nodes, or nothing if it is about the local one too. */

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.gatun.client.CmapType;
 import org.gatun.client.CmapValue;
+import org.gatun.client.VoteQuorumInfo;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
@@ -123,7 +124,7 @@ class ConfigurationCheckTest {
             statistics.put("stats.knet.node" + id + ".link0.connected", CmapValue.ofU8(1));
             statistics.put("stats.knet.node" + id + ".link1.connected", CmapValue.ofU8(0));
         }
-        return new EngineState(0, settings, statistics, Optional.empty(), true, ids, 1, Map.of(), List.of());
+        return new EngineState(0, settings, statistics, Optional.empty(), true, ids, 1, new HashMap<>(), List.of());
     }
 
     private List<String> reload(final EngineState engine, final Path file) {
@@ -284,7 +285,7 @@ class ConfigurationCheckTest {
 
     /** Two members keep quorum in a nodelist of three, but not of five. */
     @ParameterizedTest
-    @CsvSource({"3, none", "5, ERROR quorum: would be lost: it needs 3 votes", "1, ERROR node 2: is in the ring"})
+    @CsvSource({"3, none", "5, ERROR quorum: A reload now would lose quorum", "1, ERROR node 2: is in the ring"})
     void shouldPredictLossOfQuorumOrMembers(final int count, final String expected)
             throws IOException, ConfigurationException {
         final EngineState engine = running(write("a", "", nodes(1, 2)), 1, 2);
@@ -354,7 +355,7 @@ class ConfigurationCheckTest {
         final EngineState engine = running(file, 1, 2);
         engine.statistics().put("stats.engine.address_change_obstacle", CmapValue.ofString(""));
         engine.statistics().put("stats.engine.resolved_names", CmapValue.ofString("own=10.0.0.2"));
-        assertLinesMatch(List.of("NOTE nodelist.node.1.ring0_addr: 10.0.0.2 -> 127.0.1.1, .*"), reload(engine, file));
+        assertLinesMatch(List.of("NOTE address of own: 10.0.0.2 -> 127.0.1.1, .*"), reload(engine, file));
         engine.statistics().put("stats.engine.dlm_node", CmapValue.ofString("2"));
         assertLinesMatch(List.of("ERROR .* refuse .*, but DLM runs on node 2.*"), reload(engine, file));
     }
@@ -369,6 +370,36 @@ class ConfigurationCheckTest {
         assertLinesMatch(
                 List.of("ERROR .* refuse .* every link on which node 2 .*"),
                 reload(engine, write("a", "", nodes(1, 2).replaceAll("ring0.*\n", ""))));
+    }
+
+    @Test
+    void shouldWarnThatAnUnchangedFileUndoesForcedExpectedVotes() throws IOException, ConfigurationException {
+        final Path file = write("a", "", nodes(1, 2, 3));
+        final EngineState engine = running(file, 1);
+        engine.votes().put(1, new VoteQuorumInfo(1, 1, 1, 1, 1, 1, 1, 0, 0, ""));
+        assertEquals(
+                List.of("ERROR quorum: A reload now would lose quorum, with 1 of the 2 votes needed"),
+                reload(engine, file));
+    }
+
+    @Test
+    void shouldWarnOfARestartOnlyInABareQuorum() throws IOException, ConfigurationException {
+        final Path old = write("a", "", nodes(1, 2, 3));
+        final Path file = write("b", "netmtu: 1400", nodes(1, 2, 3));
+        assertLinesMatch(List.of("NOTE totem.netmtu.*"), reload(running(old, 1, 2, 3), file));
+        assertLinesMatch(
+                List.of(
+                        "NOTE totem.netmtu.*",
+                        "WARNING restart: A restart of n1 (1) now would lose quorum, with 1 of the 2 votes needed"),
+                reload(running(old, 1, 2), file));
+    }
+
+    @Test
+    void shouldIgnoreTheKeysOfClients() throws IOException, ConfigurationException {
+        final Path file = write("a", "", nodes(1, 2));
+        final EngineState engine = running(file, 1, 2);
+        engine.settings().put("uidgid.gid.189", CmapValue.ofU8(1));
+        assertEquals(List.of(), reload(engine, file));
     }
 
     @Test

@@ -249,10 +249,10 @@ class ClusterHealthTest {
         final String key = "stats.engine.pending_address_changes";
         state.statistics().put(key, CmapValue.ofString(""));
         assertProblems(0);
-        state.statistics().put(key, CmapValue.ofString("nodelist.node.1.ring0_addr with node 2"));
+        state.statistics().put(key, CmapValue.ofString("link 0 to node 2 (10.0.0.1 -> 10.0.1.2)"));
         assertProblems(
                 1,
-                "WARNING: an address change is incomplete: nodelist.node.1.ring0_addr with node 2. Keep the old"
+                "WARNING: an address change is incomplete: link 0 to node 2 (10.0.0.1 -> 10.0.1.2). Keep the old"
                         + " addresses, and check the new ones and the file on these nodes");
     }
 

@@ -3,9 +3,11 @@ package org.gatun.engine.config.model;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
@@ -18,12 +20,9 @@ import org.gatun.engine.config.cmap.ConfigValue;
  *
  * @param settings the values that all members must share, the most important first. A key that is 0 is absent, and an
  *     attribute of all nodes is a checksum
- * @param refusal why the last reload was refused, or an empty string
- * @param fileDrift how the file differs from the running configuration, or an empty string
+ * @param findings what the node has found out about itself. An empty text is the same as none
  */
-public record ConfigSummary(Map<String, String> settings, String refusal, String fileDrift) {
-    private static final String REFUSAL = "refused";
-    private static final String FILE_DRIFT = "file";
+public record ConfigSummary(Map<String, String> settings, Map<Finding, String> findings) {
     private static final int VALUE_LENGTH_MAX = 400;
     private static final List<String> TIMEOUTS = List.of("token", "consensus", "token_retransmit", "join", "merge");
     private static final List<String> QUORUM_KEYS = List.of(
@@ -38,6 +37,33 @@ public record ConfigSummary(Map<String, String> settings, String refusal, String
             "device.model",
             "device.votes");
 
+    /** The kinds of findings. Their names, in lower case, are part of the text form. */
+    public enum Finding {
+        /** Why the last reload was refused. */
+        REFUSED,
+        /** What a reload would change. */
+        FILE,
+        /** Why the files cannot be loaded. */
+        INVALID,
+        /** The changed keys that only a restart applies. */
+        RESTART,
+        /** How the host differs from its entry in the file's nodelist. */
+        HOST,
+        /** The keys that have changed since the quorum device has read them. */
+        DEVICE,
+        /** If the file changes nodes or votes: the quorum and the members' votes, without and then with the device's vote. */
+        VOTES;
+
+        private String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Returns the text of a finding, or an empty string. */
+    public String finding(final Finding kind) {
+        return findings.getOrDefault(kind, "");
+    }
+
     /** Returns the statistics key that holds a member's summary. A C node has none. */
     public static String key(final int nodeId) {
         return "stats.engine.node" + Integer.toUnsignedString(nodeId) + ".configuration";
@@ -45,7 +71,7 @@ public record ConfigSummary(Map<String, String> settings, String refusal, String
 
     /** Summarises an engine's live keys and its nodelist. */
     public static ConfigSummary of(
-            final ConfigMap keys, final List<NodeEntry> nodelist, final String refusal, final String fileDrift) {
+            final ConfigMap keys, final List<NodeEntry> nodelist, final Map<Finding, String> findings) {
         final Map<String, String> settings = new LinkedHashMap<>();
         TIMEOUTS.forEach(name -> add(settings, "totem." + name, keys.get("runtime.config.totem." + name)));
         QUORUM_KEYS.forEach(name -> add(settings, "quorum." + name, keys.get("quorum." + name)));
@@ -63,7 +89,7 @@ public record ConfigSummary(Map<String, String> settings, String refusal, String
         settings.put(
                 "nodelist.node.*.ringX_addr",
                 checksum(nodes.stream().map(NodeEntry::ringAddresses).toList()));
-        return new ConfigSummary(Collections.unmodifiableMap(settings), refusal, fileDrift);
+        return new ConfigSummary(Collections.unmodifiableMap(settings), Map.copyOf(findings));
     }
 
     private static void add(final Map<String, String> settings, final String name, final ConfigValue value) {
@@ -87,17 +113,21 @@ public record ConfigSummary(Map<String, String> settings, String refusal, String
                 entries.put(printable(entry.substring(0, equals)), printable(entry.substring(equals + 1)));
             }
         }
-        final String refusal = entries.getOrDefault(REFUSAL, "");
-        final String fileDrift = entries.getOrDefault(FILE_DRIFT, "");
-        entries.keySet().removeAll(List.of(REFUSAL, FILE_DRIFT));
-        return new ConfigSummary(Collections.unmodifiableMap(entries), refusal, fileDrift);
+        final Map<Finding, String> findings = new EnumMap<>(Finding.class);
+        for (final Finding kind : Finding.values()) {
+            if (entries.containsKey(kind.label())) {
+                findings.put(kind, entries.remove(kind.label()));
+            }
+        }
+        return new ConfigSummary(Collections.unmodifiableMap(entries), Map.copyOf(findings));
     }
 
     /** Returns the summary as text, which fits into a cmap value. */
     public String toText() {
         final Map<String, String> entries = new LinkedHashMap<>(settings);
-        entries.put(REFUSAL, refusal);
-        entries.put(FILE_DRIFT, fileDrift);
+        for (final Finding kind : Finding.values()) {
+            entries.put(kind.label(), finding(kind));
+        }
         return entries.entrySet().stream()
                 .filter(entry -> !entry.getValue().isEmpty())
                 .map(entry -> entry.getKey() + '=' + printable(entry.getValue()))

@@ -66,6 +66,13 @@ public final class SharedKey {
         }
     }
 
+    /** Erases this key, unless it is the very instance that is in use. */
+    public void eraseUnless(final SharedKey inUse) {
+        if (this != inUse) {
+            erase();
+        }
+    }
+
     /** Overwrites the key with zeros. */
     public void erase() {
         erased = this != NONE;

@@ -1,7 +1,9 @@
 package org.gatun.engine.config.model;
 
 import java.net.InetAddress;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 
@@ -50,6 +52,19 @@ public record TotemSettings(
                 .toList();
         return new TotemSettings(
                 transport, clusterName, configVersion, tunables, parameters, moved, localNode, links, knet);
+    }
+
+    /** Returns the host names of the nodelist that have resolved, with their addresses. */
+    public Map<String, InetAddress> resolvedNames() {
+        final Map<String, InetAddress> names = new LinkedHashMap<>();
+        for (final NodeEntry node : nodes) {
+            for (int link = 0; link < node.addresses().size(); link++) {
+                if (node.addresses().get(link) != null && node.hasHostName(link)) {
+                    names.put(node.ringAddresses().get(link), node.addresses().get(link));
+                }
+            }
+        }
+        return names;
     }
 
     /** Returns a copy with different links. */

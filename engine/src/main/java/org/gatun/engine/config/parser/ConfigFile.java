@@ -43,12 +43,22 @@ public final class ConfigFile {
     public static ConfigFile read(final Path path) throws ConfigurationException {
         // The C library reads a directory as an empty file.
         final ConfigFile file = parse(path.toString(), Files.isDirectory(path) ? new byte[0] : contents(path));
-        for (final Path directory : List.of(path.resolveSibling("uidgid.d"), VOLATILE_ACCESS)) {
-            for (final Path access : accessFiles(directory)) {
-                file.parseAccess(access.toString(), contents(access));
-            }
+        for (final Path access : accessFilesOf(path)) {
+            file.parseAccess(access.toString(), contents(access));
         }
         return file;
+    }
+
+    /** Returns the other files that {@link #read} reads with the given one. */
+    public static List<Path> accessFilesOf(final Path path) throws ConfigurationException {
+        return Stream.concat(
+                        accessFiles(path.resolveSibling("uidgid.d")).stream(), accessFiles(VOLATILE_ACCESS).stream())
+                .toList();
+    }
+
+    /** Returns whether a key comes from {@code /run/gatun}. The unit that wrote it there also admits its user at once. */
+    public boolean isVolatile(final String key) {
+        return where(key).startsWith(VOLATILE_ACCESS + "/");
     }
 
     /** Parses configuration text held in memory. */

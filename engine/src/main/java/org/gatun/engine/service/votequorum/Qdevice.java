@@ -81,6 +81,9 @@ final class Qdevice {
 
     void register(final ClientSession session, final MessageReader request) {
         final String deviceName = nameAt(request, VoteQuorumMessages.ARGUMENT);
+        if (!isKnown() || deviceName.equals(name)) {
+            context.control().onQuorumDeviceStart();
+        }
         if (!settings.canOperate()) {
             reply(session, CsError.ACCESS);
         } else if (count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED)) {

@@ -302,7 +302,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
     public String pendingAddressChanges() {
         return table.links().stream()
                 .filter(link -> link.migration.isPending())
-                .map(link -> link.migration.pendingKeys() + " with node " + link.peer.nodeId)
+                .map(link -> link.migration.describe())
                 .limit(PENDING_CHANGES_MAX)
                 .collect(Collectors.joining(", "));
     }

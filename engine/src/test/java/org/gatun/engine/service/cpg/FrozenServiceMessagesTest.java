@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.gatun.engine.FrozenFrames;
 import org.gatun.engine.config.model.ConfigSummary;
+import org.gatun.engine.config.model.ConfigSummary.Finding;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
@@ -61,7 +62,8 @@ final class FrozenServiceMessagesTest {
     }
 
     private void announceSummary() {
-        final ConfigSummary summary = new ConfigSummary(Map.of("totem.token", "3000"), "a refusal", "a drift");
+        final ConfigSummary summary = new ConfigSummary(
+                Map.of("totem.token", "3000"), Map.of(Finding.REFUSED, "a refusal", Finding.FILE, "a drift"));
         firstCmap.setSummary(summary);
         ring.run();
         assertEquals(

@@ -144,7 +144,7 @@ final class AddressChangeTest {
         assertEquals("10.0.0.1 10.0.0.2", node(1).path(2));
         assertEquals("10.0.1.1 10.0.1.3", node(1).path(3));
         final String keys = "nodelist.node.0.ring0_addr and nodelist.node.1.ring0_addr";
-        assertEquals(keys + " with node 2", node(1).knet.pendingAddressChanges());
+        assertEquals("link 0 to node 2 (10.0.1.1 -> 10.0.1.22)", node(1).knet.pendingAddressChanges());
         final List<String> warnings = log.takeIds("address-change-pending");
         assertEquals(4, warnings.size(), warnings::toString);
         assertTrue(
@@ -316,7 +316,7 @@ final class AddressChangeTest {
         start();
         node(1).assigned.remove(ip("10.0.1.1"));
         reloadAll(ONLY_FIRST);
-        assertEquals("nodelist.node.0.ring0_addr with node 1", node(2).knet.pendingAddressChanges());
+        assertEquals("link 0 to node 1 (10.0.0.2 -> 10.0.1.1)", node(2).knet.pendingAddressChanges());
         node(1).assigned.add(ip("10.0.1.1"));
         run(SETTLE_MS);
         assertSettledAt(ONLY_FIRST);

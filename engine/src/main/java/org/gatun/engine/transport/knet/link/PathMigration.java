@@ -180,8 +180,13 @@ public final class PathMigration {
         return isActive() && !(current == configured && hasPeerMoved);
     }
 
+    /** Names the link, its peer and the configured addresses of both ends. */
+    public String describe() {
+        return "link " + link.number() + " to node " + link.peer.nodeId + " (" + configured + ')';
+    }
+
     /** Returns the keys of the addresses that are being changed. The link must not be in STABLE. */
-    public String pendingKeys() {
+    private String pendingKeys() {
         final boolean isLocal = paths.stream().anyMatch(path -> path.socket != configured.socket);
         final boolean isRemote = paths.stream().anyMatch(path -> !path.destination.equals(configured.destination));
         return isLocal && isRemote ? localKey + " and " + peerKey : isLocal ? localKey : peerKey;

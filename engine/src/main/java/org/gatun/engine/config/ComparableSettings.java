@@ -1,4 +1,4 @@
-package org.gatun.tools.check;
+package org.gatun.engine.config;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,7 +9,7 @@ import org.gatun.engine.config.cmap.ConfigMap;
  * Normalizes configuration keys for comparison. Each nodelist entry becomes a single setting named by its node id, so
  * the order of entries does not matter.
  */
-final class ComparableSettings {
+public final class ComparableSettings {
     private static final String NODES = "nodelist.node.";
 
     /**
@@ -18,7 +18,7 @@ final class ComparableSettings {
      * @param key the cmap key; for a node, its nodeid key
      * @param text the value; for a node, all its keys and values
      */
-    record Setting(String key, String text) {
+    public record Setting(String key, String text) {
         private Setting and(final Setting more) {
             return new Setting(key, text.isEmpty() || more.text.isEmpty() ? text + more.text : text + ", " + more.text);
         }
@@ -27,7 +27,7 @@ final class ComparableSettings {
     private ComparableSettings() {}
 
     /** Returns the settings for the keys that match {@code isWanted}, by name. */
-    static SortedMap<String, Setting> of(final ConfigMap keys, final Predicate<String> isWanted) {
+    public static SortedMap<String, Setting> of(final ConfigMap keys, final Predicate<String> isWanted) {
         final SortedMap<String, Setting> settings = new TreeMap<>();
         for (final String key : keys.list("")) {
             if (!isWanted.test(key)) {
