@@ -3,6 +3,7 @@ package org.gatun.tools.admin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.gatun.client.CsException;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.observe.ClusterHealth;
@@ -56,7 +57,7 @@ public final class StatusTool extends AdminTool {
             return report(
                     health,
                     isJson
-                            ? List.of(StatusJson.of(health, state, changes, Instant.now()))
+                            ? List.of(StatusJson.of(health, state, changes, Map.of(), Instant.now()))
                             : StatusText.of(
                                     health, state, changes, Screen.size().width()));
         } catch (final CsException | RuntimeException e) {
@@ -65,7 +66,9 @@ public final class StatusTool extends AdminTool {
             final HostIdentity identity = HostIdentity.read("");
             return report(
                     health,
-                    isJson ? List.of(StatusJson.of(health, identity, Instant.now())) : StatusText.of(health, identity));
+                    isJson
+                            ? List.of(StatusJson.of(health, identity, Map.of(), Instant.now()))
+                            : StatusText.of(health, identity));
         }
     }
 

@@ -30,6 +30,7 @@ import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.status.HostIdentity;
+import org.gatun.tools.status.ProblemOnsets;
 import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.status.StatusJson;
 
@@ -39,6 +40,7 @@ import org.gatun.tools.status.StatusJson;
  */
 public final class MetricsServer implements AutoCloseable {
     private static final int BACKLOG = 128;
+    private static final Duration OBSERVATION_INTERVAL = Duration.ofSeconds(15);
     private static final String JSON = "application/json";
     /** The number of requests in progress whose buffers fit into this process's small heap. */
     private static final int MAX_EXCHANGES = 64;
@@ -68,6 +70,9 @@ public final class MetricsServer implements AutoCloseable {
             PrometheusTextFormatWriter.builder().build();
     private final EngineMetrics metrics = new EngineMetrics();
     private final RecentChanges changes = new RecentChanges();
+    private final ProblemOnsets onsets = new ProblemOnsets();
+    private final Thread observer =
+            Thread.ofPlatform().daemon().name("observer").unstarted(this::observe);
     private String cluster = "";
     private String lastLogged = "";
 
@@ -113,6 +118,21 @@ public final class MetricsServer implements AutoCloseable {
         serveFile("/page.css", "page.css", "text/css; charset=utf-8");
         serveFile("/page.js", "page.js", "text/javascript; charset=utf-8");
         server.start();
+        observer.start();
+    }
+
+    /** Assesses the cluster without any request too, so that a problem is not dated by the first visit to the page. */
+    private void observe() {
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                Thread.sleep(OBSERVATION_INTERVAL);
+                statuses.read();
+            } catch (final InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (final RuntimeException e) {
+                logOnChange("cannot assess the cluster: " + e);
+            }
+        }
     }
 
     /** Returns the bound address, with the actual port if port 0 was requested. */
@@ -188,12 +208,14 @@ public final class MetricsServer implements AutoCloseable {
     private synchronized Status status(final EngineState state) {
         cluster = state.text("totem.cluster_name");
         final ClusterHealth health = ClusterHealth.of(state);
-        return new Status(health, StatusJson.of(health, state, changes.upTo(state), Instant.now()));
+        final Instant now = Instant.now();
+        return new Status(health, StatusJson.of(health, state, changes.upTo(state), onsets.observe(health, now), now));
     }
 
     private synchronized Status status(final CsException failure) {
         final ClusterHealth health = ClusterHealth.ofFailure(failure);
-        return new Status(health, StatusJson.of(health, HostIdentity.read(cluster), Instant.now()));
+        final Instant now = Instant.now();
+        return new Status(health, StatusJson.of(health, HostIdentity.read(cluster), onsets.observe(health, now), now));
     }
 
     private record Scrape(MetricSnapshots metrics, Optional<CsException> failure) {}
@@ -262,6 +284,7 @@ public final class MetricsServer implements AutoCloseable {
     /** Stops the server immediately. */
     @Override
     public void close() {
+        observer.interrupt();
         server.stop(0);
         threads.close();
         scrapes.reader.close();

@@ -3,8 +3,10 @@ package org.gatun.tools.status;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.gatun.client.VoteQuorumInfo;
@@ -12,12 +14,14 @@ import org.gatun.engine.service.GroupRate;
 import org.gatun.engine.transport.LinkReport;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.observe.ClusterHealth.Problem;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.LinkMatrix;
 import org.gatun.tools.observe.LinkProblems;
 import org.gatun.tools.observe.ProcessGroup;
 import org.gatun.tools.observe.Protection;
 import org.gatun.tools.observe.QuorumDevice;
+import org.gatun.tools.status.ProblemOnsets.Onset;
 import org.gatun.tools.text.Json;
 
 /** Builds the JSON document of {@code gatun status --json} and the status page. Stateless. */
@@ -28,29 +32,37 @@ public final class StatusJson {
 
     /** Returns the document with the health alone. */
     public static String of(final ClusterHealth health) {
-        return health(health).toString();
+        return health(health, _ -> Optional.empty()).toString();
     }
 
     /** Returns the document for an engine whose state could not be read. */
-    public static String of(final ClusterHealth health, final HostIdentity identity, final Instant now) {
-        return health(health)
+    public static String of(
+            final ClusterHealth health,
+            final HostIdentity identity,
+            final Map<Problem, Onset> observed,
+            final Instant now) {
+        return health(health, problem -> Optional.ofNullable(observed.get(problem)))
                 .put("now", now)
                 .put("cluster", identity.cluster())
                 .put("host", identity.host())
                 .toString();
     }
 
-    /** Returns the document for a snapshot. */
+    /** Returns the document for a snapshot. The journal takes precedence over the {@code observed} onsets. */
     public static String of(
             final ClusterHealth health,
             final EngineState state,
             final List<RecentChanges.Change> changes,
+            final Map<Problem, Onset> observed,
             final Instant now) {
         final Optional<Protection> protection = Protection.ofRing(state);
         final Set<Integer> nodeIds = state.nodes().keySet();
         final LinkMatrix matrix = new LinkMatrix(state);
         final Set<Integer> suspects = suspects(health, state, matrix);
-        return health(health)
+        return health(
+                        health,
+                        problem -> ProblemOnsets.recorded(problem, state)
+                                .or(() -> Optional.ofNullable(observed.get(problem))))
                 .put("now", now)
                 .put("cluster", state.text("totem.cluster_name"))
                 .put("ring", state.ring().map(RingId::toString).orElse(""))
@@ -68,17 +80,23 @@ public final class StatusJson {
                 .toString();
     }
 
-    private static Json health(final ClusterHealth health) {
-        final Stream<Json> problems = health.problems().stream()
-                .map(problem -> new Json()
-                        .put("severity", problem.severity())
-                        .put("id", problem.id())
-                        .put("text", problem.text())
-                        .put("nodes", problem.nodes()));
+    private static Json health(final ClusterHealth health, final Function<Problem, Optional<Onset>> onsets) {
+        final Stream<Json> problems =
+                health.problems().stream().map(problem -> problem(problem, onsets.apply(problem)));
         return new Json()
                 .put("status", health.severity())
                 .put("problems", problems)
                 .put("unknown_links", health.unknownLinks());
+    }
+
+    private static Json problem(final Problem problem, final Optional<Onset> onset) {
+        final Json json = new Json()
+                .put("severity", problem.severity())
+                .put("id", problem.id())
+                .put("text", problem.text())
+                .put("nodes", problem.nodes());
+        onset.ifPresent(known -> json.put(known.isExact() ? "since" : "first_seen", known.at()));
+        return json;
     }
 
     /** Returns the nodes that a problem singles out. The others at most suffer from a fault elsewhere. */

@@ -24,9 +24,11 @@ public final class StatusText {
 
     /** Returns one line for each problem, the most severe first. */
     public static List<String> problems(final ClusterHealth health) {
-        return health.problems().stream()
-                .map(problem -> TerminalText.printable(problem.severity() + ": " + problem.text()))
-                .toList();
+        return health.problems().stream().map(StatusText::line).toList();
+    }
+
+    private static String line(final ClusterHealth.Problem problem) {
+        return TerminalText.printable(problem.severity() + ": " + problem.text());
     }
 
     /** Returns the lines for an engine whose state could not be read. */
@@ -45,7 +47,11 @@ public final class StatusText {
             final EngineState state,
             final List<RecentChanges.Change> changes,
             final int width) {
-        final List<String> lines = new ArrayList<>(problems(health));
+        final List<String> lines = new ArrayList<>();
+        for (final ClusterHealth.Problem problem : health.problems()) {
+            lines.add(line(problem));
+            ProblemOnsets.recorded(problem, state).ifPresent(onset -> lines.add(onset.line()));
+        }
         lines.add((lines.isEmpty() ? health.severity() + ": " : "")
                 + state.summary()
                 + health.caveat().map(caveat -> "; " + caveat).orElse(""));

@@ -23,6 +23,7 @@ import org.gatun.tools.observe.QuorumDevice;
 import org.gatun.tools.status.GroupTable;
 import org.gatun.tools.status.HostIdentity;
 import org.gatun.tools.status.NodeTable;
+import org.gatun.tools.status.ProblemOnsets;
 import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.status.ScreenRow;
 import org.gatun.tools.text.TerminalText;
@@ -77,14 +78,14 @@ public final class TopView {
     /** Renders the screen for an engine whose state could not be read. */
     public static List<ScreenRow> of(
             final ClusterHealth health, final HostIdentity identity, final Instant time, final int width) {
-        final List<ScreenRow> rows = new ArrayList<>(problems(health, width));
+        final List<ScreenRow> rows = new ArrayList<>();
+        health.problems().forEach(problem -> rows.addAll(wrap(problem, width)));
         rows.addFirst(ScreenRow.title(health.severity(), TIME.format(time) + ' ' + identity.line()));
         return rows;
     }
 
-    private static List<ScreenRow> problems(final ClusterHealth health, final int width) {
-        return health.problems().stream()
-                .flatMap(problem -> TerminalText.wrap(printable(problem.text()), width))
+    private static List<ScreenRow> wrap(final ClusterHealth.Problem problem, final int width) {
+        return TerminalText.wrap(printable(problem.text()), width)
                 .map(line -> new ScreenRow(line, ScreenRow.Style.BAD))
                 .toList();
     }
@@ -102,7 +103,10 @@ public final class TopView {
                         now.ring().map(RingId::toString).orElse("?"))));
         rows.add(ScreenRow.plain("%s", now.summary()).withStyle(!now.isQuorate()));
         QuorumDevice.of(now).ifPresent(device -> rows.add(ScreenRow.plain("%s", printable(device.summary()))));
-        rows.addAll(problems(health, width));
+        for (final ClusterHealth.Problem problem : health.problems()) {
+            rows.addAll(wrap(problem, width));
+            ProblemOnsets.recorded(problem, now).ifPresent(onset -> rows.add(ScreenRow.plain("%s", onset.line())));
+        }
         health.caveat().ifPresent(caveat -> rows.add(ScreenRow.plain("%s: C corosync, or no reply", caveat)));
     }
 
