@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -57,12 +56,10 @@ class AdviseTest {
     }
 
     @Test
-    void shouldCoverThePauseThatEvictedAnotherMember() {
+    void shouldReportButNotCoverThePauseThatEvictedAnotherMember() {
         try (Cluster cluster = new Cluster(new EngineMix("GG"), ClusterSettings.QUICK, 97).start()) {
-            final long startNs = System.nanoTime();
             cluster.engine(2).pause();
             cluster.awaitRing(List.of(1), Cluster.FORMATION);
-            final long pauseMs = Duration.ofNanos(System.nanoTime() - startNs).toMillis();
             final String alone = advise(cluster.engine(1));
             assertTrue(alone.matches("(?s).*No proposal, because the measurement did not cover \\S+ \\(2\\).*"), alone);
             assertFalse(alone.contains("token:"), alone);
@@ -71,7 +68,7 @@ class AdviseTest {
             final String output = advise(cluster.engine(1));
             assertTrue(output.contains("History:   a member paused for "), output);
             final Matcher proposed = PROPOSED.matcher(output);
-            assertTrue(proposed.find() && Long.parseLong(proposed.group(1)) > pauseMs, output);
+            assertTrue(proposed.find() && proposed.group(1).equals("2000"), output);
         }
     }
 }

@@ -24,12 +24,21 @@ public final class HealthReport {
     public static final String LAG = "stats.engine.delivery_lag_ms";
     /** The statistic with the name of the obstacle, a space, and its node id. */
     public static final String OBSTACLE = "stats.engine.delivery_obstacle";
+    /** The statistic with the longest gap between tokens that the ring has survived. */
+    public static final String LONGEST_GAP = "stats.engine.longest_token_gap_ms";
+    /** The statistic with the longest such gap in which the token was overdue. */
+    public static final String LONGEST_STALL = "stats.engine.longest_token_stall_ms";
+    /** The statistic with the time for which the gaps have been measured. */
+    public static final String OBSERVED = "stats.engine.token_gaps_observed_ms";
     /** The prefix of the keys that replicas write to the configuration map. */
     public static final String REPLICAS = "replica.";
     /** The statistics in a report. */
     public static final List<String> STATISTICS = List.of(
             LAG,
             OBSTACLE,
+            LONGEST_GAP,
+            LONGEST_STALL,
+            OBSERVED,
             "stats.engine.crypto_change_pending",
             "stats.engine.send_failures",
             "stats.engine.rejected_sources",

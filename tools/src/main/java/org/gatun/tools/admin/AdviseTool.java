@@ -1,5 +1,6 @@
 package org.gatun.tools.admin;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -7,32 +8,45 @@ import org.gatun.client.CsException;
 import org.gatun.engine.service.journal.RingChange;
 import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.RingLatencyProbe;
+import org.gatun.tools.check.SurvivedGaps;
 import org.gatun.tools.check.TimeoutRecommendation;
 import org.gatun.tools.check.WatchdogLimit;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.observe.QuorumRisk;
 import org.gatun.tools.text.Json;
 import org.gatun.tools.text.TerminalText;
 import org.gatun.tools.why.MemberHistories;
 import picocli.CommandLine.Command;
 
-/** The {@code gatun advise} command, which recommends timeouts based on measured ring latency and node pauses. */
+/** The {@code gatun advise} command, which recommends timeouts from the ring's past and its present latency. */
 @Command(
         name = "advise",
         description = {
-            "Measures message latency and process pauses, then proposes a token timeout and shows the resulting time to "
+            "Proposes a token timeout that covers the longest stall that the ring has survived, and shows the resulting time to "
                     + "exclude a failed node. Changes nothing.",
-            "Includes the pauses that Gatun members have recorded with membership changes. Shorter pauses on other nodes "
-                    + "are detected only during the measurement, so run it while they are under load.",
+            "Gatun members record the gaps between tokens from their start. With C corosync on this host, only the "
+                    + "measurement of message latency counts, so run it under load.",
             "Proposes nothing while a node is missing, and no timeout that is too long for the watchdog of sbd or of Proxmox VE HA."
         })
 public final class AdviseTool extends AdminTool {
     private static final int MAX_SECONDS = 7 * 24 * 3600;
     private static final int MAX_TOKEN_MS = 600_000;
+    /** Weekly jobs, such as backups, are a common cause of pauses. */
+    private static final Duration MIN_OBSERVED = Duration.ofDays(7);
+
+    private static final int MAX_OBSERVED_S = 366 * 24 * 3600;
+    /** With fewer messages, the 99th percentile is a single stall. */
+    private static final int MIN_MESSAGES = 100;
+
     private long seconds = 10;
     private long minTokenMs = TimeoutRecommendation.MIN_TOKEN_MS;
+    private boolean wantsLower;
+    private Duration minObserved = MIN_OBSERVED;
     private boolean isJson;
+    private SurvivedGaps gaps;
+    private Duration observed;
     private RingLatencyProbe.Rotations rotations;
     private double localPauseMs;
     private long recordedPauseMs;
@@ -53,6 +67,15 @@ public final class AdviseTool extends AdminTool {
                 "Lower bound for the proposed token timeout, as a margin for rare pauses that the measurement misses. "
                         + "Default: 1000.",
                 text -> minTokenMs = positive("--min-token", text, MAX_TOKEN_MS));
+        options.flag(
+                "--lower",
+                "Also propose a timeout below the current one, if the ring's past allows it.",
+                () -> wantsLower = true);
+        options.value(
+                "--min-observed",
+                "<seconds>",
+                "How long every member must have observed the ring for --lower. Default: 604800, one week.",
+                text -> minObserved = Duration.ofSeconds(positive("--min-observed", text, MAX_OBSERVED_S)));
         options.flag("--json", "Print JSON.", () -> isJson = true);
     }
 
@@ -76,15 +99,50 @@ public final class AdviseTool extends AdminTool {
                 .mapToLong(RingChange::pauseMs)
                 .max()
                 .orElse(0);
-        final double pauseMs = Math.max((double) recordedPauseMs, Math.max(rotations.maxMs(), localPauseMs));
+        gaps = SurvivedGaps.collect(endpoint(), engine);
+        observed = engine.isGatun() ? Duration.ofMillis(gaps.observedMs()) : Duration.ofSeconds(seconds);
+        final TimeoutRecommendation.Evidence evidence = new TimeoutRecommendation.Evidence(
+                rotations.messages() < MIN_MESSAGES ? 0 : rotations.p99Ms(),
+                // The probe's latency includes the pauses of this tool.
+                engine.isGatun() ? (double) gaps.longestStallMs() : rotations.maxMs(),
+                Math.max(
+                        (double) Math.max(gaps.longestMs(), recordedPauseMs),
+                        Math.max(rotations.maxMs(), localPauseMs)));
         final TimeoutRecommendation advice =
-                TimeoutRecommendation.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs, WatchdogLimit.detect());
+                TimeoutRecommendation.of(engine.keys(), evidence, mayLower(), minTokenMs, WatchdogLimit.detect());
         if (isJson) {
-            output().line(json(advice));
+            output().line(json(engine, advice));
         } else {
             print(engine, advice);
         }
         return 0;
+    }
+
+    private boolean mayLower() {
+        return wantsLower && observed.compareTo(minObserved) >= 0;
+    }
+
+    private static String text(final Duration time) {
+        return time.toDays() > 1
+                ? time.toDays() + " days"
+                : time.toHours() > 1
+                        ? time.toHours() + " h"
+                        : time.toMinutes() > 1 ? time.toMinutes() + " min" : time.toSeconds() + " s";
+    }
+
+    /** Explains why the timeouts should stay as they are. */
+    private String unchanged(final TimeoutRecommendation advice) {
+        if (wantsLower && !mayLower()) {
+            return "No lower timeout is proposed until every member has observed the ring for " + text(minObserved)
+                    + " (--min-observed).";
+        }
+        if (!advice.warnings().isEmpty()) {
+            return wantsLower
+                    ? "No timeout meets both requirements. Remove the cause of the delays, and measure again."
+                    : "The watchdog allows no longer timeout. Remove the cause of any delays; --lower asks for a shorter one.";
+        }
+        return "The current timeouts cover what the ring has survived. "
+                + (wantsLower ? "Its past allows no shorter ones." : "--lower asks for shorter ones.");
     }
 
     /** Returns the longest pause that the engine has recorded. C corosync records only those close to its token timeout. */
@@ -106,14 +164,17 @@ public final class AdviseTool extends AdminTool {
                 engine.members().size()));
         output().line(String.format(
                 Locale.ROOT,
-                "This node: longest pause %.1f ms, %d tokens lost since startup",
+                "This node: longest duty cycle or logged pause %.1f ms, %d tokens lost",
                 localPauseMs,
                 lostTokens));
-        if (recordedPauseMs > 0) {
-            output().line("History:   a member paused for " + recordedPauseMs + " ms; see gatun why");
-        }
-        if (rotations.membershipChanged()) {
-            output().line("           The membership changed during the measurement. Run it again.");
+        output().line("Observed:  for " + text(observed)
+                + (engine.isGatun()
+                        ? "; the longest gap between tokens that the ring survived was " + gaps.longestMs() + " ms"
+                                + (gaps.longestMs() > gaps.longestStallMs() ? " (a token hold or a merge)" : "")
+                        : ", because C corosync records no gaps between tokens"));
+        if (recordedPauseMs > gaps.longestMs()) {
+            output().line("History:   a member paused for " + recordedPauseMs
+                    + " ms; see gatun why. To cover that too, use --min-token");
         }
         output().line("Current:   " + advice.before());
         advice.watchdog().ifPresent(limit -> output().line("Watchdog:  " + limit.description()));
@@ -124,11 +185,12 @@ public final class AdviseTool extends AdminTool {
                     + ". Measure again when all nodes are in the ring.");
             return;
         }
+        if (rotations.membershipChanged()) {
+            output().line("No proposal, because the membership changed during the measurement. Run it again.");
+            return;
+        }
         if (advice.after().equals(advice.before())) {
-            output().line(
-                            advice.warnings().isEmpty()
-                                    ? "The current timeouts need no change."
-                                    : "No timeout meets both requirements. Remove the cause of the delays, and measure again.");
+            output().line(unchanged(advice));
             return;
         }
         output().line("Proposed:  " + advice.after());
@@ -142,9 +204,10 @@ public final class AdviseTool extends AdminTool {
                     + ": these settings are derived from the token timeout.");
         }
         output().line(HostPlatform.LOCAL.editAdvice() + " Measure again after adding nodes.");
+        new QuorumRisk(engine).ofReload().ifPresent(risk -> output().line("Warning:   " + risk));
     }
 
-    private Json json(final TimeoutRecommendation advice) {
+    private Json json(final EngineState engine, final TimeoutRecommendation advice) {
         final Json measured = new Json()
                 .put("messages", rotations.messages())
                 .put("median_ms", rotations.medianMs())
@@ -153,6 +216,9 @@ public final class AdviseTool extends AdminTool {
                 .put("membership_changed", rotations.membershipChanged())
                 .put("longest_pause_here_ms", localPauseMs)
                 .put("longest_recorded_pause_ms", recordedPauseMs)
+                .put("observed_ms", observed.toMillis())
+                .put("longest_token_gap_ms", gaps.longestMs())
+                .put("longest_token_stall_ms", gaps.longestStallMs())
                 .put("lost_tokens", lostTokens);
         final Json inForce = new Json()
                 .put("token", advice.before().token())
@@ -164,12 +230,13 @@ public final class AdviseTool extends AdminTool {
                 .put("consensus", advice.after().consensus())
                 .put("failover_ms", advice.after().failoverMs())
                 .put("reason", advice.reason())
-                .put("remove", advice.obsolete());
+                .put("remove", advice.obsolete())
+                .put("quorum_warning", new QuorumRisk(engine).ofReload());
         return new Json()
                 .put("measured", measured)
                 .put("in_force", inForce)
                 .put("unseen_nodes", unseen)
-                .put("proposed", Optional.of(proposed).filter(_ -> unseen.isEmpty()))
+                .put("proposed", Optional.of(proposed).filter(_ -> unseen.isEmpty() && !rotations.membershipChanged()))
                 .put("watchdog", advice.watchdog().map(WatchdogLimit::description))
                 .put("warnings", advice.warnings());
     }

@@ -8,10 +8,11 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.TotemTunables;
 
 /**
- * Timeouts recommended from latency and pause measurements. Immutable.
+ * Timeouts recommended from a ring's past. They are raised only for what the ring has survived, and lowered only on request,
+ * and no further than any known delay allows. Immutable.
  *
  * @param before the current timeouts
- * @param after the recommended timeouts, all derived from the token timeout
+ * @param after the recommended timeouts
  * @param reason the factor that determined the recommendation
  * @param obsolete the keys to remove from the {@code totem} section because they would override derived values, without
  *     the section prefix
@@ -33,38 +34,50 @@ public record TimeoutRecommendation(
 
     private static final List<String> DERIVED = List.of("consensus", "hold", "token_retransmit");
     private static final int STEP_MS = 100;
+    /** With the consensus timeout, the ring then survives a stall that is 2.75 times as long. */
+    private static final double STALL_MARGIN = 1.25;
+
+    /**
+     * What is known about a ring's delays, in milliseconds.
+     *
+     * @param p99Ms the 99th percentile of the rotation time
+     * @param stallMs the longest stall that the ring has survived
+     * @param delayMs the longest gap or pause of any kind, even if a node was excluded for it
+     */
+    public record Evidence(double p99Ms, double stallMs, double delayMs) {}
 
     /**
      * Computes the recommended timeouts.
      *
      * @param keys the keys of the running engine
-     * @param p99Ms the 99th percentile of the rotation time
-     * @param pauseMs the longest observed pause of a node
+     * @param mayLower whether a timeout below the current one may be recommended
      * @param minTokenMs the lower bound of the recommended token timeout
      * @param watchdog the upper bound; no change that exceeds it is recommended
      */
     public static TimeoutRecommendation of(
             final ConfigMap keys,
-            final double p99Ms,
-            final double pauseMs,
+            final Evidence evidence,
+            final boolean mayLower,
             final long minTokenMs,
             final Optional<WatchdogLimit> watchdog) {
         // The retransmit timeout is a fraction of the token timeout, and should exceed a normal rotation.
-        final double forRotations =
-                p99Ms * (keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "token_retransmits_before_loss_const", 0) + 1);
-        // Two nodes may pause during one rotation.
-        final double forPauses = 2 * pauseMs;
-        final double needed = Math.max((double) minTokenMs, Math.max(forRotations, forPauses));
+        final double forRotations = evidence.p99Ms
+                * (keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "token_retransmits_before_loss_const", 0) + 1);
         final FailureDetectionTimeouts before = FailureDetectionTimeouts.of(keys);
-        final FailureDetectionTimeouts wanted = derive(keys, (long) Math.ceil(needed / STEP_MS) * STEP_MS);
-        final List<String> obsolete = DERIVED.stream()
-                .filter(name -> keys.getU32("totem." + name, 0) != 0)
-                .toList();
+        final double forStalls = STALL_MARGIN * evidence.stallMs;
+        // Two nodes may pause during one rotation.
+        final double floor = mayLower
+                ? Math.min((double) before.token(), 2 * Math.max(evidence.stallMs, evidence.delayMs))
+                : (double) before.token();
+        final double needed = Math.max(Math.max((double) minTokenMs, floor), Math.max(forRotations, forStalls));
+        final long rounded = (long) Math.ceil(needed / STEP_MS) * STEP_MS;
+        final FailureDetectionTimeouts wanted =
+                derive(keys, needed > (double) before.token() ? rounded : Math.min(rounded, before.token()));
         final List<String> warnings = new ArrayList<>();
         if (watchdog.isPresent() && !watchdog.get().allows(before)) {
             warnings.add("the current timeouts exceed the watchdog limit");
         }
-        if (watchdog.isPresent() && !watchdog.get().allows(wanted)) {
+        if (watchdog.isPresent() && !watchdog.get().allows(wanted) && !wanted.equals(before)) {
             warnings.add("a token timeout of " + wanted.token() + " ms is needed, which exceeds the watchdog limit");
             // The limit never shortens a timeout that is already too short for the measured pauses.
             FailureDetectionTimeouts after = before;
@@ -73,25 +86,43 @@ public record TimeoutRecommendation(
                     token += STEP_MS) {
                 after = derive(keys, token);
             }
-            final List<String> removed = after.equals(before) ? List.of() : obsolete;
             final String reason = "the watchdog allows no longer timeout";
-            return new TimeoutRecommendation(before, after, reason, removed, watchdog, List.copyOf(warnings));
+            return new TimeoutRecommendation(
+                    before, after, reason, obsolete(keys, after), watchdog, List.copyOf(warnings));
         }
-        final String reason = needed == forPauses
-                ? "tolerates twice the longest measured pause in one token rotation"
-                : needed == forRotations
-                        ? "avoids token retransmits at the measured p99 latency"
-                        : "a shorter timeout would cover the measurements, but leave no margin for rare pauses";
-        return new TimeoutRecommendation(before, wanted, reason, obsolete, watchdog, List.copyOf(warnings));
+        final String reason = needed == forStalls
+                ? "covers the longest stall that the ring has survived, and a quarter more"
+                : needed == floor
+                        ? "tolerates twice the longest gap or pause in one token rotation"
+                        : needed == forRotations
+                                ? "avoids token retransmits at the measured p99 latency"
+                                : "a shorter timeout would cover the measurements, but leave no margin for rare pauses";
+        return new TimeoutRecommendation(
+                before, wanted, reason, obsolete(keys, wanted), watchdog, List.copyOf(warnings));
     }
 
-    /** Returns the timeouts that the engine derives from a token timeout. */
+    private static List<String> obsolete(final ConfigMap keys, final FailureDetectionTimeouts after) {
+        final FailureDetectionTimeouts before = FailureDetectionTimeouts.of(keys);
+        return DERIVED.stream()
+                .filter(name -> keys.getU32("totem." + name, 0) != 0)
+                .filter(name ->
+                        name.equals("consensus") ? after.consensus() != before.consensus() : !after.equals(before))
+                .toList();
+    }
+
+    /** Returns the timeouts that go with a token timeout. Raising that never shortens an explicit consensus timeout. */
     private static FailureDetectionTimeouts derive(final ConfigMap keys, final long tokenMs) {
+        final FailureDetectionTimeouts before = FailureDetectionTimeouts.of(keys);
+        if (tokenMs == before.token()) {
+            return before;
+        }
         final ConfigMap changed = keys.copy();
         changed.put("totem.token", ConfigValue.ofU32(tokenMs));
         changed.put("totem.token_coefficient", ConfigValue.ofU32(0));
         DERIVED.forEach(name -> changed.delete("totem." + name));
         TotemTunables.of(changed, 1).publish(changed);
-        return FailureDetectionTimeouts.of(changed);
+        final long consensusMs = FailureDetectionTimeouts.of(changed).consensus();
+        return new FailureDetectionTimeouts(
+                tokenMs, tokenMs > before.token() ? Math.max(consensusMs, before.consensus()) : consensusMs);
     }
 }

@@ -4,6 +4,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
+import org.gatun.engine.service.HealthReport;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.srp.state.LatencyHistogram;
@@ -47,6 +48,9 @@ public record EngineStatistics(StatisticsMap map) {
         u64("stats.engine.median_rotation_us", () -> ring.rotationTime.medianNs() / 1000);
         map.add("stats.engine.deliveries", () -> ConfigValue.ofString(deliveries.toString()));
         u64("stats.engine.max_cycle_time_us", cycles::maxCycleTimeUs);
+        u64(HealthReport.LONGEST_GAP, ring.tokenGaps::longestMs);
+        u64(HealthReport.LONGEST_STALL, ring.tokenGaps::longestStallMs);
+        u64(HealthReport.OBSERVED, ring.tokenGaps::observedMs);
         u64("stats.engine.slow_cycles", cycles::slowCycles);
         u64("stats.engine.token_early_retransmits", () -> ring.tokenEarlyRetx);
         u64("stats.engine.unicasts_dropped", () -> ring.unicastsDropped);

@@ -204,6 +204,7 @@ public final class Recovery {
         joined.setDifference(ring.newMembers(), transMembers);
         failed.setDifference(left, leaving);
         ring.install(committed.capabilities);
+        ring.counters.tokenGaps.onInstall(ring, left.size() > 0, joined.size() > 0);
         final RingId id = ring.id();
         ring.listener.onConfigurationChange(true, id, transMembers.toArray(), left.toArray(), new int[0]);
         sender.synchronising();

@@ -50,6 +50,8 @@ public final class RingCounters {
     public final LatencyHistogram tokenRotations = new LatencyHistogram();
     /** The ring's only estimate of the rotation time, which excludes token holds. */
     public final RoundTripEstimator rotationTime = new RoundTripEstimator();
+    /** The survived gaps between tokens, which {@link #clear} keeps. */
+    public final TokenGaps tokenGaps = new TokenGaps();
 
     private final long[] rxNs = new long[TOKENS];
     private final long[] workloadNs = new long[TOKENS];

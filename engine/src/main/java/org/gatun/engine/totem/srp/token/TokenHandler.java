@@ -270,6 +270,7 @@ public final class TokenHandler implements OrfTokenSource {
         lastToken.enter(TokenState.VISITING);
         visitsSinceCheck++;
         ring.counters.tokenReceived(nowNs, token.backlog);
+        ring.counters.tokenGaps.onToken(ring, nowNs);
         ring.listener.onTokenReceived();
         lastAru = token.aru;
         lastAruAddr = token.aruAddr;
