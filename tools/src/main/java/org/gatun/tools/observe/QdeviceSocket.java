@@ -17,7 +17,7 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.parser.TextFiles;
 
-/** Queries the local corosync-qdevice, as {@code corosync-qdevice-tool -s} does. Stateless. */
+/** Queries the local corosync-qdevice, as {@code corosync-qdevice-tool -sv} does. Stateless. */
 final class QdeviceSocket {
     private static final String DEFAULT_PATH = "/var/run/corosync-qdevice/corosync-qdevice.sock";
     private static final Pattern PATH_OPTION = Pattern.compile("local_socket_file=([^,\0]+)");
@@ -59,7 +59,7 @@ final class QdeviceSocket {
             if (!channel.connect(UnixDomainSocketAddress.of(path))) {
                 return Optional.empty();
             }
-            channel.write(StandardCharsets.US_ASCII.encode("status\n"));
+            channel.write(StandardCharsets.US_ASCII.encode("status verbose\n"));
             final ByteBuffer response = ByteBuffer.allocate(MAX_RESPONSE_BYTES);
             for (int i = 0; i < MAX_POLLS && channel.read(response) >= 0; i++) {
                 onWait.run();

@@ -1,10 +1,16 @@
 package org.gatun.tools.observe;
 
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.tools.observe.ClusterHealth.Problem;
@@ -22,6 +28,7 @@ public final class QuorumDevice {
     static final String STATUS_KEY = "qdevice.status";
 
     private static final String DEFAULT_PORT = "5403";
+    private static final long TIME_RESOLUTION_MS = 1000;
 
     /** The state of the device on one member. */
     public enum Vote {
@@ -87,16 +94,40 @@ public final class QuorumDevice {
                 .filter(vote -> vote == Vote.VOTING || vote == Vote.NOT_VOTING)
                 .isPresent();
         return isAlive && state.statistics().containsKey(STATUS_KEY)
-                ? Optional.of(statusField("State").equals(Optional.of("Connected")))
+                ? Optional.of(statusField("State").equals(Optional.of("Connected")) && !isArbiterSilent())
                 : Optional.empty();
     }
 
+    /**
+     * With {@code lms} and {@code wait_for_all}, the daemon also keeps a connection whose heartbeats are unanswered. Its last poll
+     * of the engine serves as the present time, because this process may have another time zone.
+     */
+    private boolean isArbiterSilent() {
+        try {
+            final LocalDateTime heard = Stream.of("Connected since", "Echo reply received")
+                    .flatMap(name -> time(name).stream())
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+            final long intervalMs = Long.parseLong(statusField("HB interval").orElse("").replace("ms", ""));
+            final long silentMs = Duration.between(heard, time("Last poll call").orElse(heard)).toMillis();
+            return silentMs > 2 * intervalMs + TIME_RESOLUTION_MS;
+        } catch (final DateTimeParseException | NumberFormatException | NoSuchElementException e) {
+            // Another version of the daemon may have another format.
+            return false;
+        }
+    }
+
+    private Optional<LocalDateTime> time(final String name) {
+        return statusField(name).map(text -> LocalDateTime.parse(text.replaceFirst(" .*", "")));
+    }
+
+    /** Returns the last field with a name, since the section about the arbiter follows the general one. */
     private Optional<String> statusField(final String name) {
         return Pattern.compile("(?m)^" + name + ":\\h+(.+)$")
                 .matcher(Objects.toString(state.statistics().get(STATUS_KEY), ""))
                 .results()
                 .map(found -> found.group(1))
-                .findFirst();
+                .reduce((_, later) -> later);
     }
 
     /** Returns one line about the device on the local node. */

@@ -187,6 +187,10 @@ function fillTable(table, headings, rows) {
   return table;
 }
 
+function isDeviceVoting(nodes) {
+  return nodes.some(node => node.local && node.quorum_device === 'VOTING');
+}
+
 function listNodes(state) {
   const device = state.quorum_device;
   const cell = text => element('td', text ?? '');
@@ -196,19 +200,19 @@ function listNodes(state) {
     ...device ? [stateCell(node.quorum_device === 'VOTING' ? 'voting' : node.quorum_device?.replace('_', ' ') ?? '')] : [],
   ]);
   if (device) {
-    const isCast = state.nodes.some(node => node.local && node.quorum_device === 'VOTING');
-    const votes = isCast ? device.votes : '0 of ' + device.votes;
+    const votes = isDeviceVoting(state.nodes) ? device.votes : '0 of ' + device.votes;
     rows.push([cell('Arbiter'), cell(device.arbiter), stateCell(arbiterState(state).text), cell(votes), cell()]);
   }
   fillTable(document.getElementById('nodes'), ['Node', 'Name', 'State', 'Votes', ...device ? ['Quorum device'] : []], rows);
   document.getElementById('arbiter-key').hidden = !device;
 }
 
-function votesText({votes, quorate}) {
+function votesText({votes, quorate, nodes, quorum_device: device}) {
   if (!votes) {
     return '';
   }
-  const spare = votes.total - votes.quorum;
+  // A vote that has outlived its arbiter is no reserve.
+  const spare = votes.total - votes.quorum - (device?.connected === false && isDeviceVoting(nodes) ? device.votes : 0);
   const margin = !quorate ? 'no quorum' : spare > 0 ? spare + ' to spare' : 'none to spare';
   return `${plural(votes.total, 'vote')} of ${votes.expected}, ${votes.quorum} needed: ${margin}`;
 }

@@ -32,21 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(30)
 class QuorumDeviceTest {
     /** The flags are R for registered, A for alive and V for voting. A null status is a socket that cannot be used. */
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-        RAV | State: Connected      | ''                                     | voting; arbiter judge:5403, connected
-        RAV |                       | ''                                     | judge:5403, connection UNKNOWN
-        RAV | State: Connect failed | arbiter-unreachable                    | judge:5403 is not connected to node 1. Check
-        RAV | State: Connecting     | arbiter-unreachable                    | voting; arbiter judge:5403, NOT CONNECTED
-        RAV | ''                    | arbiter-unreachable                    | NOT CONNECTED
-        RA  | State: Connect failed | arbiter-unreachable qdevice-not-voting | Stop no node
-        RA  |                       | qdevice-not-voting                     | whether the arbiter judge:5403
-        R   | ''                    | qdevice-not-voting                     | systemctl restart corosync-qdevice
-        ''  |                       | qdevice-unregistered                   | systemctl start corosync-qdevice
-        RAV | QNetd host: old:5403;State: Connected | arbiter-changed        | old:5403 is still in use instead of judge:5403
-        """)
-    void shouldAssessEveryStateOfTheDaemon(
-            final String flags, final String status, final String ids, final String phrase) {
+    private static QuorumDevice device(final String flags, final String status) {
         final int bits = (flags.contains("R") ? VoteQuorumMessages.INFO_FLAG_QDEVICE_REGISTERED : 0)
                 | (flags.contains("A") ? VoteQuorumMessages.INFO_FLAG_QDEVICE_ALIVE : 0)
                 | (flags.contains("V") ? VoteQuorumMessages.INFO_FLAG_QDEVICE_CAST_VOTE : 0);
@@ -68,10 +54,42 @@ class QuorumDeviceTest {
                             QuorumDevice.STATUS_KEY,
                             CmapValue.ofString(status.replace(": ", ":\t\t").replace(';', '\n')));
         }
-        final QuorumDevice device = QuorumDevice.of(state).orElseThrow();
+        return QuorumDevice.of(state).orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        RAV | State: Connected      | ''                                     | voting; arbiter judge:5403, connected
+        RAV |                       | ''                                     | judge:5403, connection UNKNOWN
+        RAV | State: Connect failed | arbiter-unreachable                    | judge:5403 is not connected to node 1. Check
+        RAV | State: Connecting     | arbiter-unreachable                    | voting; arbiter judge:5403, NOT CONNECTED
+        RAV | ''                    | arbiter-unreachable                    | NOT CONNECTED
+        RA  | State: Connect failed | arbiter-unreachable qdevice-not-voting | Stop no node
+        RA  |                       | qdevice-not-voting                     | whether the arbiter judge:5403
+        R   | ''                    | qdevice-not-voting                     | systemctl restart corosync-qdevice
+        ''  |                       | qdevice-unregistered                   | systemctl start corosync-qdevice
+        RAV | QNetd host: old:5403;State: Connected | arbiter-changed        | old:5403 is still in use instead of judge:5403
+        """)
+    void shouldAssessEveryStateOfTheDaemon(
+            final String flags, final String status, final String ids, final String phrase) {
+        final QuorumDevice device = device(flags, status);
         assertEquals(ids, device.problems().stream().map(Problem::id).collect(Collectors.joining(" ")));
         final String text = device.summary() + device.problems();
         assertTrue(text.contains(phrase), text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"00, 13, true", "00, 12, false", "25, 01, true", "00, xx, true"})
+    void shouldNoticeUnansweredHeartbeats(final String connected, final String echo, final boolean isConnected) {
+        final String status = """
+            HB interval: 10000ms
+            Last poll call: 2026-01-01T00:00:30 (cast vote)
+            HB interval: 8000ms
+            State: Connected
+            Connected since: 2026-01-01T00:00:%s
+            Echo reply received: 2026-01-01T00:00:%s
+            """.formatted(connected, echo);
+        assertEquals(Optional.of(isConnected), device("RAV", status).isConnected());
     }
 
     @Test
@@ -85,7 +103,7 @@ class QuorumDeviceTest {
             try (SocketChannel client = server.accept()) {
                 final ByteBuffer request = ByteBuffer.allocate(16);
                 client.read(request);
-                assertEquals(StandardCharsets.US_ASCII.encode("status\n"), request.flip());
+                assertEquals(StandardCharsets.US_ASCII.encode("status verbose\n"), request.flip());
                 client.write(StandardCharsets.US_ASCII.encode("OK\n\0"));
             }
             assertEquals(Optional.of("OK\n?"), status.join());
