@@ -10,10 +10,12 @@ import org.gatun.test.engines.AuxiliaryDaemon;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineMix;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -70,9 +72,7 @@ class NetDeviceTest {
     void shouldGiveArbiterVoteToOnePartition(final EngineMix mix, final String algorithm) {
         TestPrerequisite.require(TestPrerequisite.C_QDEVICE);
         try (VoteCluster ring = new VoteCluster(mix, "Qdevice", DEVICE.formatted(algorithm))) {
-            for (int id = 1; id < ARBITER; id++) {
-                ring.engine(id).editConfiguration(text -> text.replaceFirst("(?s)    node \\{\\s*nodeid: 3.*?}\n", ""));
-            }
+            removeArbiterFromNodelist(ring);
             final AuxiliaryDaemon arbiter = arbiter(ring);
             ring.start("1 2");
             device(ring, 1);
@@ -90,6 +90,42 @@ class NetDeviceTest {
             ring.expect("1 2", "yes 3 3 2 2");
             arbiter(ring);
             ring.expect("1 2", "yes 3 3 3 2");
+        }
+    }
+
+    /** With these settings, the device keeps both its vote and its connection. */
+    @Test
+    @Tag("full")
+    void shouldReportASilentArbiterWhoseDeviceStillVotes() {
+        TestPrerequisite.require(TestPrerequisite.C_QDEVICE);
+        try (VoteCluster ring =
+                new VoteCluster(new EngineMix("GCC"), "Qdevice", "wait_for_all: 1\n" + DEVICE.formatted("lms"))) {
+            removeArbiterFromNodelist(ring);
+            arbiter(ring);
+            ring.start("1 2");
+            device(ring, 2);
+            device(ring, 1);
+            final AuxiliaryDaemon device = daemons.getLast();
+            awaitStatus(ring, device, "1 vote, voting; arbiter 10.77.0.3:5403, connected");
+            ring.partition("1 2", "3");
+            awaitStatus(ring, device, "WARNING: the arbiter 10.77.0.3:5403 is not connected to node1 (1). ");
+            ring.expect("1 2", "yes 3 3 3 2");
+        }
+    }
+
+    private static void awaitStatus(final VoteCluster ring, final AuxiliaryDaemon device, final String phrase) {
+        Await.until(
+                phrase,
+                Cluster.FORMATION,
+                () -> Optional.of(device.run(CheckoutPaths.gatun().toString(), "status")
+                                .output())
+                        .filter(text -> !text.contains(phrase)),
+                ring::diagnosis);
+    }
+
+    private static void removeArbiterFromNodelist(final VoteCluster ring) {
+        for (int id = 1; id < ARBITER; id++) {
+            ring.engine(id).editConfiguration(text -> text.replaceFirst("(?s)    node \\{\\s*nodeid: 3.*?}\n", ""));
         }
     }
 }

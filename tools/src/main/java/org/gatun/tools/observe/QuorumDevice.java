@@ -108,8 +108,10 @@ public final class QuorumDevice {
                     .flatMap(name -> time(name).stream())
                     .max(Comparator.naturalOrder())
                     .orElseThrow();
-            final long intervalMs = Long.parseLong(statusField("HB interval").orElse("").replace("ms", ""));
-            final long silentMs = Duration.between(heard, time("Last poll call").orElse(heard)).toMillis();
+            final long intervalMs =
+                    Long.parseLong(statusField("HB interval").orElse("").replace("ms", ""));
+            final long silentMs = Duration.between(heard, time("Last poll call").orElse(heard))
+                    .toMillis();
             return silentMs > 2 * intervalMs + TIME_RESOLUTION_MS;
         } catch (final DateTimeParseException | NumberFormatException | NoSuchElementException e) {
             // Another version of the daemon may have another format.
@@ -174,15 +176,6 @@ public final class QuorumDevice {
                         ? "Stop no node until " + arbiter + " is back"
                         : "Run corosync-qdevice-tool -sv there, to see whether " + arbiter
                                 + " is unreachable or has chosen another partition");
-        if (configuredArbiter().isPresent() && !configuredArbiter().equals(arbiter())) {
-            warn(
-                    problems,
-                    "arbiter-changed",
-                    arbiter + " is still in use instead of "
-                            + configuredArbiter().orElseThrow() + " on ",
-                    local,
-                    "While all nodes are members, restart corosync-qdevice on each");
-        }
         return problems;
     }
 

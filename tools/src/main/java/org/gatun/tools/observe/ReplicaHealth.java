@@ -82,23 +82,28 @@ record ReplicaHealth(int nodeId, String key, Phase phase, List<Integer> voters, 
                     + (isLocalRunning ? "" : ". If it is retired, run corosync-cmapctl -d " + key + " on %2$s");
             problems.add(
                     hasMajority
-                            ? problem(state, Severity.WARNING, "missing", text, missing)
-                            : problem(state, Severity.CRITICAL, "no-quorum", "has no quorum: it " + text, missing));
+                            ? problem(state, Severity.WARNING, "replica-missing", text, missing)
+                            : problem(
+                                    state,
+                                    Severity.CRITICAL,
+                                    "replica-no-quorum",
+                                    "has no quorum: it " + text,
+                                    missing));
         }
         if (isLocalRunning && phase == Phase.NO_QUORUM && hasMajority && !voters.isEmpty()) {
             final String text = "has no quorum on %s: too few voters hold the state. Check the replicas' logs";
-            problems.add(problem(state, Severity.CRITICAL, "no-quorum", text, local));
+            problems.add(problem(state, Severity.CRITICAL, "replica-no-quorum", text, local));
         } else if (isLocalRunning && phase == Phase.STATE_LOST && !voters.isEmpty()) {
             final String text = "reports a lost state on %s. Recover it from a survivor or a backup";
-            problems.add(problem(state, Severity.CRITICAL, "state-lost", text, local));
+            problems.add(problem(state, Severity.CRITICAL, "replica-state-lost", text, local));
         } else if (isLocalRunning && phase == Phase.TRANSFER_FAILED) {
             final String text = "cannot transfer its state on %s. Check its log and its disk";
-            problems.add(problem(state, Severity.WARNING, "transfer-failed", text, local));
+            problems.add(problem(state, Severity.WARNING, "replica-transfer-failed", text, local));
         }
         if (!diverged.isEmpty()) {
             final String text = "has other command outcomes on %s than on %2$s. Make its state machine deterministic, "
                     + "and rebuild the wrong copy";
-            problems.add(problem(state, Severity.WARNING, "diverged", text, diverged));
+            problems.add(problem(state, Severity.WARNING, "replica-diverged", text, diverged));
         }
         return List.copyOf(problems);
     }
@@ -106,16 +111,13 @@ record ReplicaHealth(int nodeId, String key, Phase phase, List<Integer> voters, 
     private Problem problem(
             final EngineState state,
             final Severity severity,
-            final String kind,
+            final String id,
             final String format,
             final List<Integer> nodes) {
         final String name = TerminalText.printable(group.substring(HealthReport.REPLICAS.length()));
         final String labels =
                 TerminalText.someOf(nodes.stream().map(state::label).toList());
         return new Problem(
-                severity,
-                "replica-" + kind,
-                "replica " + name + ' ' + format.formatted(labels, state.label(nodeId)),
-                nodes);
+                severity, id, "replica " + name + ' ' + format.formatted(labels, state.label(nodeId)), nodes);
     }
 }

@@ -3,6 +3,9 @@ package org.gatun.tools.observe;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
@@ -12,10 +15,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.engine.config.model.ConfigSummary;
+import org.gatun.engine.config.parser.TextFiles;
 import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.CsError;
@@ -403,5 +409,28 @@ class ClusterHealthTest {
     void shouldWarnOfAnIncompleteKeyRotation() {
         set("engine.crypto_change_pending", 1);
         assertProblems(1, "WARNING: " + ClusterHealth.KEY_ROTATION_PENDING);
+    }
+
+    /** In a class that creates problems, every literal of hyphenated words is an id. */
+    @Test
+    void shouldDocumentExactlyTheIdsOfAllProblems() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+            final Stream<String> sources =
+                    files.map(TextFiles::readOrEmpty).filter(text -> text.contains("new Problem("));
+            final Stream<String> column = Files.readAllLines(Path.of("../docs/OPERATE.md")).stream()
+                    .dropWhile(line -> !line.startsWith("| exit status | `id` |"))
+                    .takeWhile(line -> line.startsWith("|"))
+                    .map(line -> line.split("\\|", -1)[2]);
+            final Set<String> ids = quotedIds(sources);
+            assertTrue(ids.contains("engine-down"), ids::toString);
+            assertEquals(ids, quotedIds(column));
+        }
+    }
+
+    private static Set<String> quotedIds(final Stream<String> texts) {
+        final Pattern id = Pattern.compile("[\"`]([a-z]+(-[a-z]*)+)[\"`]");
+        return new TreeSet<>(texts.flatMap(text -> id.matcher(text).results())
+                .map(found -> found.group(1))
+                .toList());
     }
 }

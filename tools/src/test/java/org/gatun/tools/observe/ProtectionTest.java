@@ -79,7 +79,7 @@ class ProtectionTest {
     @Test
     void shouldClaimNothingWithoutAReachablePeer() {
         set("secauth=on engine.node2.session=1 knet.node2.link0.connected=0");
-        final String json = StatusJson.of(ClusterHealth.of(state), state, List.of(), Instant.EPOCH);
+        final String json = StatusJson.of(ClusterHealth.of(state), state, List.of(), Map.of(), Instant.EPOCH);
         assertFalse(json.contains("protection") || json.contains("secrecy"), json);
     }
 

@@ -68,7 +68,7 @@ class QuorumDeviceTest {
         RA  |                       | qdevice-not-voting                     | whether the arbiter judge:5403
         R   | ''                    | qdevice-not-voting                     | systemctl restart corosync-qdevice
         ''  |                       | qdevice-unregistered                   | systemctl start corosync-qdevice
-        RAV | QNetd host: old:5403;State: Connected | arbiter-changed        | old:5403 is still in use instead of judge:5403
+        RAV | QNetd host: old:5403;State: Connected | ''                     | arbiter old:5403, connected
         """)
     void shouldAssessEveryStateOfTheDaemon(
             final String flags, final String status, final String ids, final String phrase) {
