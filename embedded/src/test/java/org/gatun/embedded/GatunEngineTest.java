@@ -98,7 +98,7 @@ class GatunEngineTest {
                                         "log-work",
                                         "client-cleanup",
                                         "ring-id",
-                                        "history",
+                                        "journal",
                                         "exit-notifier")
                                 .contains(name))
                 .toList();
@@ -495,7 +495,7 @@ class GatunEngineTest {
                 start(GatunEngine.builder().configuration(file(directory)).self(7));
         final Gatun gatun = engine.connect();
         assertTrue(Files.exists(directory.resolve("ringid_7")));
-        await("the history is saved", () -> Files.exists(directory.resolve("history_7")));
+        await("the journal is saved", () -> Files.exists(directory.resolve("journal_7")));
         assertFalse(engine.terminated().toCompletableFuture().isDone());
         try (Cfg cfg = Cfg.open(engine.endpoint(), (kind, error) -> {})) {
             cfg.tryShutdown(CfgShutdown.IMMEDIATE);

@@ -20,7 +20,7 @@ record FileFault(String file, String calls, String action) {
     /** Returns every combination of file, call and error, and a delay for each call. */
     static List<FileFault> all() {
         final List<FileFault> faults = new ArrayList<>();
-        for (final String file : List.of("state/ringid_1", "state/history_1", "/run/corosync.pid")) {
+        for (final String file : List.of("state/ringid_1", "state/journal_1", "/run/corosync.pid")) {
             addAll(faults, file, "openat");
             WRITING.forEach(calls -> addAll(faults, file, calls));
         }

@@ -62,8 +62,8 @@ class WatchdogFencingTest {
         try (QemuGuest rebooted = cluster.rebootIsolated("evidence")) {
             final String why = rebooted.run("/opt/gatun/bin/gatun why");
             assertTrue(
-                    why.matches("(?s).*: node 2 received no token for 30.0 s, found link 0 to node 1 down, and later"
-                            + " stopped without leaving.*: node 2 started. Members now 2\\..*"),
+                    why.matches("(?s).* the token stopped reaching .* stopped without a recorded exit.*"
+                            + " found link 0 to node 1 down.* started.*: members 2;.*"),
                     why);
         }
     }

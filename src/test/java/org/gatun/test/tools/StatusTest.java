@@ -73,7 +73,7 @@ class StatusTest {
             await(both, 1, "WARNING: the ring is missing node3 (3)\n");
             final String report = status(cluster.engine(1)).output();
             assertTrue(
-                    report.matches("(?s).* 3  node3  MISSING .*\nRecent membership changes.*node 3 (left|was lost).*"),
+                    report.matches("(?s).* 3  node3  MISSING .*\nRecent changes.*(node3 (left|exited)|lost with node3).*"),
                     report);
             cluster.network().partition(List.of(List.of(1), List.of(2), List.of(3)));
             await(both, 2, "CRITICAL: this partition has no quorum\n");

@@ -232,7 +232,9 @@ class ToolsTest {
         engine.resume();
         cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
         assertEquals(1, result.status());
-        assertTrue(result.output().contains("gatun " + tool + ": the local engine is not responding"), result::output);
+        assertTrue(
+                result.output().matches("(?s).*gatun " + tool + ":.* the local engine is not responding.*"),
+                result::output);
     }
 
     @Test

@@ -31,8 +31,8 @@ class WhyTest {
     private final Cluster cluster =
             new Cluster(new EngineMix("GGC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_IPV4), 98);
 
-    private static CommandRunner.Result why(final EngineUnderTest engine, final String... node) {
-        return engine.run(Stream.concat(Stream.of(CheckoutPaths.gatun().toString(), "why"), Stream.of(node))
+    private static CommandRunner.Result why(final EngineUnderTest engine, final String... arguments) {
+        return engine.run(Stream.concat(Stream.of(CheckoutPaths.gatun().toString(), "why"), Stream.of(arguments))
                 .toArray(String[]::new));
     }
 
@@ -61,57 +61,55 @@ class WhyTest {
             cluster.start();
             cluster.engine(2).kill();
             cluster.awaitRing(List.of(1, 3), STEP);
-            assertReported("node 2 was lost. Node 1 received no ", "Members now 1 3, after ");
+            assertReported("contact was lost with node2", "; node1 and node3 kept quorum; service stopped for ");
             cluster.engine(2).start();
             cluster.awaitRing(ALL, Cluster.FORMATION);
-            assertReported(
-                    ": node 2 later stopped without leaving",
-                    ": node 2 was lost.",
-                    ": node 2 started. Members now 1 2 3");
+            assertReported(" node2 stopped without a recorded exit", " node2 started.");
             cluster.network().partition(List.of(List.of(1, 3), List.of(2)));
             cluster.awaitRing(List.of(1, 3), STEP);
             cluster.awaitRing(List.of(2), STEP);
             cluster.network().heal();
             cluster.awaitRing(ALL, Cluster.FORMATION);
             assertReported(
-                    ": node 2 started.",
-                    ": nodes 1 3 formed a ring without node 2. Node 1 received no ",
-                    "Members now 1 3",
-                    ": node 2 rejoined. Members now 1 2 3");
-            assertReported(
-                    ": node 2 started.",
-                    ": node 2 formed a ring without nodes 1 3. Node 2 received no ",
-                    "Members now 2,",
-                    ": node 2 rejoined. Members now 1 2 3");
+                    " node2 started.",
+                    "contact was lost with node2, which kept running; node1 and node3 kept quorum, node2 lost quorum",
+                    " node2 joined.");
+
             cluster.engine(2).pause();
             cluster.awaitRing(List.of(1, 3), STEP);
             cluster.engine(2).resume();
             cluster.awaitRing(ALL, Cluster.FORMATION);
-            assertReported(": node 2 rejoined.", " Node 2 paused for ", ": node 2 rejoined. Members now 1 2 3");
-            assertReported("No history from node 3: the request timed out. C corosync nodes never respond to it.");
-            assertTrue(why(cluster.engine(3)).output().contains("the local engine records no membership history"));
+            assertReported(" node2 joined.", " node2 paused for ", " node2 joined.");
+            assertReported("No journal from node3: the request timed out. C corosync nodes never respond to it.");
+            assertTrue(why(cluster.engine(3)).output().contains("the local engine keeps no journal"));
             cluster.engine(3).stop();
             cluster.awaitRing(List.of(1, 2), STEP);
-            assertReported(": node 3 left cleanly. Members now 1 2");
+            assertReported(" node3 left cleanly; node1 and node2 kept quorum");
             final String ofNode = why(cluster.engine(2), "3").orThrow().output();
-            assertTrue(ofNode.contains(": node 3 left cleanly."), ofNode);
-            assertFalse(ofNode.contains(": node 2 rejoined."), ofNode);
+            assertTrue(ofNode.contains(" node3 left cleanly;"), ofNode);
+            assertFalse(ofNode.contains(" node2 joined."), ofNode);
             assertEquals(
-                    "No member has recorded a change involving node 9.\n",
+                    "No journal has an event involving node 9.\n",
                     why(cluster.engine(2), "9").orThrow().output());
             cluster.engine(2).stop();
-            final CommandRunner.Result without = why(cluster.engine(2));
+            final String offline = why(
+                            cluster.engine(2),
+                            "-c",
+                            cluster.engine(2).configuration().toString())
+                    .orThrow()
+                    .output();
             assertTrue(
-                    !without.isSuccess() && without.output().contains("cannot connect to the engine on this host"),
-                    without::output);
+                    offline.matches("(?s).* node2 exited \\(shut down by .*cannot connect to the engine.*"), offline);
+
             cluster.engine(1).kill();
             cluster.engine(2).start();
             cluster.awaitRing(List.of(2), Cluster.FORMATION);
             // Only the disk of node 2 knows these. Its last stop was orderly.
             final String saved = why(cluster.engine(2)).orThrow().output();
             assertTrue(
-                    saved.matches("(?s).*without leaving.*Node 2 found link 0 to nodes 1 3 down.*Node 2 paused for .*"
-                            + "node 3 left cleanly[^\n]*\n[^\n]*: node 2 started.*"),
+                    saved.matches(
+                            "(?s).*without a recorded exit.*node2 found link 0 to nodes 1 3 down.*node2 paused for .*"
+                                    + "node3 left cleanly.*node2 exited .*node2 started.*"),
                     saved);
         }
     }

@@ -47,7 +47,7 @@ class ForeignMulticastTest {
                     .run(CheckoutPaths.gatun().toString(), "why")
                     .orThrow()
                     .output();
-            assertTrue(why.contains("node 1 received multicasts with the id of node 2 from an unlisted address"), why);
+            assertTrue(why.contains("node1 received multicasts with the id of node 2 from an unlisted address"), why);
             foreign.stop();
 
             cluster.record(1, "after");

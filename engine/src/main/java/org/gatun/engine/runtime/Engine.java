@@ -18,9 +18,9 @@ import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
 import org.gatun.engine.runtime.stats.EngineStatistics;
 import org.gatun.engine.runtime.stats.FormationMonitor;
-import org.gatun.engine.runtime.stats.HistoryFile;
+import org.gatun.engine.runtime.stats.JournalRecorder;
+import org.gatun.engine.runtime.stats.JournalWriter;
 import org.gatun.engine.runtime.stats.KnetStatistics;
-import org.gatun.engine.runtime.stats.MembershipHistory;
 import org.gatun.engine.runtime.stats.ReportPublisher;
 import org.gatun.engine.runtime.stats.RingEventLogger;
 import org.gatun.engine.service.EngineControl;
@@ -32,6 +32,8 @@ import org.gatun.engine.service.ServiceManager;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.service.cmap.CmapService;
 import org.gatun.engine.service.cpg.CpgService;
+import org.gatun.engine.service.journal.JournalFile;
+import org.gatun.engine.service.journal.VoteCount;
 import org.gatun.engine.service.pload.PloadService;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.service.stats.StatisticsMap;
@@ -45,6 +47,7 @@ import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.RingTransport;
+import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.worker.Agent;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.engine.worker.WorkerThread;
@@ -56,12 +59,14 @@ import org.slf4j.Logger;
  */
 public final class Engine implements EngineControl {
     private static final Logger LOG = Loggers.get("MAIN");
+    /** How long an abrupt exit waits for the journal, while the other members wait for this node. */
+    private static final long JOURNAL_WAIT_MS = 500;
 
     private final EngineHost process;
     private final EngineEnvironment environment;
     private final RingTransport transport;
     private final SingleRing ring;
-    private final MembershipHistory history;
+    private final JournalRecorder journal;
 
     private final ServiceManager services;
     private final CpgService cpg;
@@ -110,9 +115,15 @@ public final class Engine implements EngineControl {
             return () -> {};
         });
         final DutyCycleTracker cycles = new DutyCycleTracker(ringCounters);
-        history = new MembershipHistory(transport.knetLinks());
+        journal = new JournalRecorder(
+                transport.knetLinks(),
+                ringCounters,
+                this::ringParameters,
+                environment::nanoTime,
+                System::currentTimeMillis);
+        journal.onNodes(configuration.totem().nodes());
         final RingEventLogger ringLog =
-                new RingEventLogger(this::ringParameters, history, this::onRingInstalled, cpg::onExitNotice);
+                new RingEventLogger(this::ringParameters, journal, this::onRingInstalled, cpg::onExitNotice);
 
         final GroupLayer groups = new GroupLayer(options.arena(), parameters.nodeId(), parameters.netMtu());
         final DeliveryQueue deliveries = new DeliveryQueue(groups, clients, environment::onConfigurationChange);
@@ -126,7 +137,14 @@ public final class Engine implements EngineControl {
                 options);
         final CmapService cmap = new CmapService(statistics);
         live = new LiveConfiguration(
-                configuration, process, ring, transport, configurationReader, cmap::setSummary, this::reloadConditions);
+                configuration,
+                process,
+                ring,
+                transport,
+                configurationReader,
+                cmap::setSummary,
+                this::reloadConditions,
+                journal);
 
         services = new ServiceManager(
                 groups,
@@ -159,13 +177,13 @@ public final class Engine implements EngineControl {
         statistics.add(GroupRate.KEY, () -> ConfigValue.ofString(StatisticsMap.join(cpg.rates())));
         final int nodeId = parameters.nodeId();
         final Runnable wake = environment.waiter()::wake;
-        final ReportPublisher historyQuery =
-                new ReportPublisher(MemberReport.JOURNAL, nodeId, statistics, history::text, wake);
-        historyQuery.track(configuration.keys(), ring.exchangeHistory(historyQuery)::request);
+        final ReportPublisher journalQuery =
+                new ReportPublisher(MemberReport.JOURNAL, nodeId, statistics, journal::text, wake);
+        journalQuery.track(configuration.keys(), ring.exchangeHistory(journalQuery)::request);
         final RingAgent ringAgent = new RingAgent(transport, ring, deliveries, groups, services.timers(), clients);
         environment.register(ringAgent);
         final List<Agent> housekeeping =
-                new ArrayList<>(List.of(new StopAgent(), formation.agent(), transportStatistics, historyQuery));
+                new ArrayList<>(List.of(new StopAgent(), formation.agent(), transportStatistics, journalQuery));
         housekeeping.add(publishHealth(configuration.keys(), nodeId, wake));
         if (links != null) {
             final ReportPublisher linksQuery = new ReportPublisher(
@@ -174,11 +192,13 @@ public final class Engine implements EngineControl {
             housekeeping.add(linksQuery);
         }
         if (process.stateDirectory() != null) {
-            final WorkerThread disk = closer.add(new WorkerThread("history"), WorkerThread::shutdownAndAwait);
+            final WorkerThread disk = closer.add(new WorkerThread("journal"), WorkerThread::shutdownAndAwait);
             disk.setWake(wake);
             housekeeping.add(disk);
-            history.persistIn(new HistoryFile(process.stateDirectory(), nodeId, disk));
+            journal.persistWith(
+                    new JournalWriter(new JournalFile(process.stateDirectory(), nodeId), disk, System::nanoTime));
         }
+        housekeeping.add(journal);
         housekeeping.addAll(process.agents());
         housekeeping.addAll(live.agents(this::background));
         housekeeping.addAll(environment.agents(live::totem, statistics));
@@ -233,14 +253,19 @@ public final class Engine implements EngineControl {
     /**
      * Starts the ring. {@link #run} must follow on the same thread.
      *
-     * @throws org.gatun.engine.transport.TransportFailedException if the network cannot be set up
+     * @throws TransportFailedException if the network cannot be set up
      */
     public void start() {
-        process.configureThread();
-        environment.start();
-        final long nowNs = environment.nanoTime();
-        ring.start(nowNs);
-        transport.start(ring, nowNs);
+        try {
+            process.configureThread();
+            environment.start();
+            final long nowNs = environment.nanoTime();
+            ring.start(nowNs);
+            transport.start(ring, nowNs);
+        } catch (final RuntimeException | Error e) {
+            recordFailure(e);
+            throw e;
+        }
     }
 
     /**
@@ -249,8 +274,33 @@ public final class Engine implements EngineControl {
      * @return the exit status
      */
     public int run() {
-        loop.run();
+        try {
+            loop.run();
+        } catch (final RuntimeException | Error e) {
+            recordFailure(e);
+            throw e;
+        }
         return exitStatus;
+    }
+
+    private void recordFailure(final Throwable e) {
+        recordExit(
+                e instanceof TransportFailedException ? "transport error: " + e.getMessage() : "internal error: " + e);
+    }
+
+    /** Records in the journal why the engine is about to exit without leaving the ring. Blocks briefly. Thread-safe. */
+    public void recordExit(final String reason) {
+        journal.onExit(reason, JOURNAL_WAIT_MS);
+    }
+
+    @Override
+    public void expectExit(final int nodeId, final String reason) {
+        journal.expectExit(nodeId, reason);
+    }
+
+    @Override
+    public void votesCounted(final VoteCount count) {
+        journal.onVotes(count);
     }
 
     /** Returns a description of why {@link #run} returned. */
@@ -305,27 +355,30 @@ public final class Engine implements EngineControl {
 
     @Override
     public void synchronised() {
+        journal.onSynchronised();
         process.synchronised();
         loop.wake();
     }
 
     @Override
-    public void shutDown(final int status) {
+    public void shutDown(final int status, final String reason) {
         if (!stopping) {
             stopping = true;
             exitStatus = status;
+            exitReason = reason;
             services.stop(this::leave);
         }
     }
 
     private void leave() {
-        history.onLeave();
+        journal.onExit(exitReason, 0);
         ring.leave();
         loop.stop();
     }
 
     @Override
     public void exitNow(final int status, final String reason) {
+        recordExit(reason);
         process.exitNow(status);
         // Reached only in an embedded engine, whose process keeps running.
         stopping = true;
@@ -375,7 +428,7 @@ public final class Engine implements EngineControl {
                 return 0;
             }
             LOG.info(LogMarkers.NOTICE, "Node was shut down by {}", stopReason);
-            shutDown(0);
+            shutDown(0, "shut down by " + stopReason);
             return 1;
         }
     }

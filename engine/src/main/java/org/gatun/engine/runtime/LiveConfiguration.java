@@ -31,6 +31,7 @@ import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.runtime.loop.PeriodicAgent;
+import org.gatun.engine.runtime.stats.JournalRecorder;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.srp.SingleRing;
@@ -72,6 +73,7 @@ final class LiveConfiguration {
     private final ConfigFileMonitor fileMonitor;
     private final Consumer<ConfigSummary> summaries;
     private final Supplier<ReloadRules.Conditions> conditions;
+    private final JournalRecorder journal;
     /** The callbacks of pending reloads, starting with the one in progress. */
     private final ArrayDeque<Consumer<EngineControl.Reload>> waiting = new ArrayDeque<>();
 
@@ -110,7 +112,8 @@ final class LiveConfiguration {
             final RingTransport transport,
             final BlockingTaskExecutor reader,
             final Consumer<ConfigSummary> summaries,
-            final Supplier<ReloadRules.Conditions> conditions) {
+            final Supplier<ReloadRules.Conditions> conditions,
+            final JournalRecorder journal) {
         this.configuration = configuration;
         this.process = process;
         this.keys = configuration.keys();
@@ -119,6 +122,7 @@ final class LiveConfiguration {
         this.reader = reader;
         this.summaries = summaries;
         this.conditions = conditions;
+        this.journal = journal;
         this.fileMonitor = new ConfigFileMonitor(this::running, this::publishSummary);
         this.effective = new EffectiveConfig(keys.copy(), configuration.totem());
         if (totem().knet() != null) {
@@ -344,6 +348,8 @@ final class LiveConfiguration {
         refusal = "";
         successors = new int[0];
         apply(canLog ? fresh.effective() : fresh.effective().with(effective.logging()));
+        journal.onNodes(totem().nodes());
+        journal.onReload(keys.getU64("totem.config_version", 0));
         endChange(CsError.OK, crypto == KeyRotation.LoadResult.LOADED ? cryptoId : 0);
     }
 
@@ -352,6 +358,7 @@ final class LiveConfiguration {
         LOG.error("Unable to reload config file: {}", reason);
         keys.put(ERROR_MESSAGE, ConfigValue.ofString(reason));
         refusal = (successors.length > 0 ? REMOVED : "") + reason;
+        journal.onReloadRefused(refusal);
         endChange(CsError.INVALID_PARAM, 0);
     }
 

@@ -2,6 +2,7 @@ package org.gatun.engine.service;
 
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.gatun.engine.service.journal.VoteCount;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 
@@ -53,14 +54,22 @@ public interface EngineControl {
     /**
      * Starts an orderly shutdown with the given exit status, stopping the services and then leaving the ring. Does not
      * block.
+     *
+     * @param reason the explanation for the journal and the embedding application
      */
-    void shutDown(int exitStatus);
+    void shutDown(int exitStatus, String reason);
+
+    /** Reports why a member is likely to exit, so that the journal can explain it if it does. */
+    void expectExit(int nodeId, String reason);
+
+    /** Reports the result of each count of the votes, for the journal. */
+    void votesCounted(VoteCount count);
 
     /**
      * Terminates the engine without leaving the ring. A daemon flushes its log for up to a few seconds and exits, so
      * this does not return. An embedded engine stops after the current duty cycle.
      *
-     * @param reason the explanation reported to the embedding application
+     * @param reason the explanation for the journal and the embedding application
      */
     void exitNow(int exitStatus, String reason);
 

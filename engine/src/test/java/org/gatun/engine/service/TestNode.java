@@ -7,9 +7,12 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.service.journal.VoteCount;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
@@ -23,6 +26,7 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     private final ServiceManager manager;
     private final List<String> control = new ArrayList<>();
     private final ArrayDeque<Consumer<Reload>> reloads = new ArrayDeque<>();
+    private final Map<Integer, String> expectedExits = new HashMap<>();
     private long nowNs;
 
     public TestNode(final TestRing ring, final int nodeId, final Service... services) {
@@ -150,7 +154,20 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     }
 
     @Override
-    public void shutDown(final int exitStatus) {
+    public void expectExit(final int nodeId, final String reason) {
+        expectedExits.put(nodeId, reason);
+    }
+
+    /** Returns why the services expect other nodes to exit. */
+    public Map<Integer, String> expectedExits() {
+        return expectedExits;
+    }
+
+    @Override
+    public void votesCounted(final VoteCount count) {}
+
+    @Override
+    public void shutDown(final int exitStatus, final String reason) {
         control.add("shut down " + exitStatus);
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.gatun.client.CsException;
-import org.gatun.engine.service.journal.RingChange;
+import org.gatun.engine.service.journal.JournalField;
 import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.RingLatencyProbe;
 import org.gatun.tools.check.SurvivedGaps;
@@ -17,7 +17,7 @@ import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.QuorumRisk;
 import org.gatun.tools.text.Json;
 import org.gatun.tools.text.TerminalText;
-import org.gatun.tools.why.MemberHistories;
+import org.gatun.tools.why.MemberJournals;
 import picocli.CommandLine.Command;
 
 /** The {@code gatun advise} command, which recommends timeouts from the ring's past and its present latency. */
@@ -93,10 +93,10 @@ public final class AdviseTool extends AdminTool {
                 .toList();
         localPauseMs = longestPauseMs(engine);
         lostTokens = (long) engine.number("stats.srp.operational_token_lost");
-        recordedPauseMs = MemberHistories.collect(endpoint(), engine.members()).stream()
-                .flatMap(histories -> histories.changes().values().stream())
-                .flatMap(List::stream)
-                .mapToLong(RingChange::pauseMs)
+        recordedPauseMs = MemberJournals.collect(endpoint(), engine).stream()
+                .flatMap(members -> members.journals().values().stream())
+                .flatMap(journal -> journal.entries().stream())
+                .mapToLong(entry -> entry.number(JournalField.PAUSE))
                 .max()
                 .orElse(0);
         gaps = SurvivedGaps.collect(endpoint(), engine);

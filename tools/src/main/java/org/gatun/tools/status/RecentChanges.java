@@ -1,34 +1,35 @@
 package org.gatun.tools.status;
 
+import static org.gatun.engine.service.journal.JournalField.GAP;
+import static org.gatun.engine.service.journal.JournalField.MEMBERS;
+import static org.gatun.engine.service.journal.JournalField.RING;
+
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
 import org.gatun.engine.service.MemberReport;
-import org.gatun.engine.service.journal.RingChange;
+import org.gatun.engine.service.journal.Journal;
+import org.gatun.engine.service.journal.JournalEntry;
+import org.gatun.engine.service.journal.JournalEntry.Kind;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.TerminalText;
-import org.gatun.tools.why.MembershipTimeline;
 import org.gatun.tools.why.NodeIdFormat;
+import org.gatun.tools.why.Timeline;
 
 /**
- * The local node's membership history. It comes from the engine if it records one, as Gatun does, and otherwise from
+ * The local node's recent changes. They come from the engine if it keeps a journal, as Gatun does, and otherwise from
  * the snapshots passed to {@link #observe}. Not thread-safe.
  */
 public final class RecentChanges {
     private static final int MAX_OBSERVED = 32;
     private static final int MAX_LINES = 3;
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
 
-    /** A membership change, with the time at which the new ring was formed or first observed. */
+    /** A change, with the time at which it began or was first observed, and the members after it. */
     public record Change(String ring, Instant at, List<Integer> members, String text) {}
 
     private final Deque<Change> observed = new ArrayDeque<>();
@@ -66,37 +67,39 @@ public final class RecentChanges {
         return recorded.isEmpty() ? List.copyOf(observed) : recorded;
     }
 
-    /** Returns the engine's latest consecutive changes since it started, oldest first. C corosync records none. */
+    /**
+     * Returns the changes of members and votes, and the stalls, since the engine's start or a gap in its journal, oldest
+     * first. C corosync records none.
+     */
     public static List<Change> recorded(final EngineState state) {
-        final CmapValue history = state.statistics().get(MemberReport.JOURNAL.key(state.localNodeId()));
-        if (history == null) {
+        final CmapValue text = state.statistics().get(MemberReport.JOURNAL.key(state.localNodeId()));
+        if (text == null) {
             return List.of();
         }
-        final List<RingChange> changes = new ArrayList<>();
-        for (final RingChange change : RingChange.parseAll(history.toString())) {
-            if (!changes.isEmpty() && !changes.getLast().ring().equals(change.before())) {
-                changes.clear();
+        final Journal journal = Journal.parse(text.toString());
+        final Timeline timeline = new Timeline(Map.of(state.localNodeId(), journal), state.nodes());
+        final List<Change> changes = new ArrayList<>();
+        List<Integer> members = List.of();
+        for (final JournalEntry entry : journal.entries()) {
+            if (entry.kind() == Kind.START || entry.has(GAP)) {
+                changes.removeIf(change -> !change.ring().equals(entry.text(RING)));
+                members = changes.isEmpty() ? List.of() : members;
             }
-            if (!change.members().isEmpty()) {
-                changes.add(change);
+            members = entry.has(MEMBERS) ? entry.nodes(MEMBERS) : members;
+            if (!members.isEmpty() && entry.kind() != Kind.RELOAD && entry.kind() != Kind.REFUSAL) {
+                for (final Timeline.Event event : timeline.eventsOf(entry)) {
+                    changes.add(new Change(event.ring(), event.at(), members, event.text()));
+                }
             }
         }
-        final Map<String, String> texts = MembershipTimeline.of(Map.of(state.localNodeId(), changes)).stream()
-                .collect(Collectors.toMap(entry -> entry.ring().toString(), MembershipTimeline.Entry::text));
-        return changes.stream()
-                .map(change -> new Change(
-                        change.ring().toString(),
-                        Instant.ofEpochMilli(change.atMs()),
-                        change.members(),
-                        texts.getOrDefault(change.ring().toString(), newRing(change.members()))))
-                .toList();
+        return List.copyOf(changes);
     }
 
     /** Returns one printable line for each of the last few changes, newest first. */
     public static List<String> lines(final List<Change> changes) {
         return changes.reversed().stream()
                 .limit(MAX_LINES)
-                .map(change -> TerminalText.printable(TIME.format(change.at()) + ' ' + change.text()))
+                .map(change -> TerminalText.printable(Timeline.time(change.at()) + ' ' + change.text()))
                 .toList();
     }
 }

@@ -70,7 +70,7 @@ public final class StatusText {
             lines.add("and " + (groups.size() - MAX_GROUPS) + " more (all groups: gatun top --once)");
         }
         if (!changes.isEmpty()) {
-            lines.add("Recent membership changes (details: gatun why)");
+            lines.add("Recent changes (details: gatun why)");
         }
         final int first = lines.size();
         int rows = first;

@@ -111,7 +111,7 @@ public final class TopView {
     }
 
     private void addChanges(final List<RecentChanges.Change> changes) {
-        rows.add(ScreenRow.heading("RECENT MEMBERSHIP CHANGES"));
+        rows.add(ScreenRow.heading("RECENT CHANGES"));
         RecentChanges.lines(changes).stream()
                 .flatMap(line -> TerminalText.wrap(line, width))
                 .forEach(line -> rows.add(ScreenRow.plain("%s", line)));

@@ -1,5 +1,2 @@
-/**
- * The implementation of {@code gatun why}, which merges the histories of all members in ring order and explains each
- * membership change.
- */
+/** The implementation of {@code gatun why}, which merges the journals of all members and explains each outage. */
 package org.gatun.tools.why;

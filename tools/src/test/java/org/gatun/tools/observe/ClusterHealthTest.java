@@ -336,8 +336,9 @@ class ClusterHealthTest {
 
     @Test
     void shouldListOnlyChangesSinceTheEngineStarted() {
-        final String history = "ring 1.4; members 1 | ring 0.0; before 1.4 | ring 1.104; members 1"
-                + " | ring 1.108; before 1.104; members 1 2; joined 2";
+        final String history = "formed; ring 1.4; members 1; joined 1 | crash; ring 1.4 | start"
+                + " | formed; ring 1.104; members 1; joined 1 | reload; ring 1.104"
+                + " | formed; at 60000; ring 1.108; before 1.104; members 1 2; joined 2";
         state.statistics().put(MemberReport.JOURNAL.key(state.localNodeId()), CmapValue.ofString(history));
         assertEquals(
                 List.of("1.104", "1.108"),

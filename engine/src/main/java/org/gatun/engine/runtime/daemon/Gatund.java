@@ -135,7 +135,7 @@ public final class Gatund {
         final Runnable stop = () -> engine.requestStop("a signal");
         Signals.handleAlways(LinuxAbi.SIGTERM, signal -> stop.run());
         Signals.handleAlways(LinuxAbi.SIGINT, signal -> stop.run());
-        Signals.handleAlways(LinuxAbi.SIGABRT, signal -> abort(process));
+        Signals.handleAlways(LinuxAbi.SIGABRT, signal -> abort(engine, process));
         SigquitHandler.install(stop);
         // Leave SIGHUP ignored if the daemon was started by nohup.
         Signals.handle(LinuxAbi.SIGHUP, signal -> stop.run());
@@ -156,8 +156,9 @@ public final class Gatund {
     }
 
     /** Dumps the black box and re-raises SIGABRT with its default action. */
-    private static void abort(final DaemonHost process) {
+    private static void abort(final Engine engine, final DaemonHost process) {
         try {
+            engine.recordExit("aborted by SIGABRT");
             process.logs().dump();
         } finally {
             Signals.restoreDefault(LinuxAbi.SIGABRT);

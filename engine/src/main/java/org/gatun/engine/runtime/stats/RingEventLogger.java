@@ -16,13 +16,13 @@ import org.gatun.engine.totem.srp.state.RingState;
 import org.slf4j.Logger;
 
 /**
- * Logs ring events with the same messages as C corosync, and forwards them to the {@link MembershipHistory}.
+ * Logs ring events with the same messages as C corosync, and forwards them to the {@link JournalRecorder}.
  * Confined to the ring thread.
  */
 public final class RingEventLogger implements RingEventListener {
     private static final Logger LOG = Loggers.get("TOTEM");
 
-    private final MembershipHistory history;
+    private final JournalRecorder journal;
     private final Supplier<TotemParameters> parameters;
     private final Runnable onRingInstalled;
     private final Consumer<byte[]> onExitNotice;
@@ -38,12 +38,12 @@ public final class RingEventLogger implements RingEventListener {
      */
     public RingEventLogger(
             final Supplier<TotemParameters> parameters,
-            final MembershipHistory history,
+            final JournalRecorder journal,
             final Runnable onRingInstalled,
             final Consumer<byte[]> onExitNotice) {
         this.onExitNotice = onExitNotice;
         this.parameters = parameters;
-        this.history = history;
+        this.journal = journal;
         this.onRingInstalled = onRingInstalled;
     }
 
@@ -57,7 +57,7 @@ public final class RingEventLogger implements RingEventListener {
         if (reason == null) {
             LOG.debug("entering {} state.", state);
         } else {
-            history.onGather(reason, parameters.get().tokenLossMs());
+            journal.onGather(reason);
             LOG.debug("entering GATHER state from {}({}).", reason.ordinal(), reason.text());
         }
     }
@@ -70,7 +70,7 @@ public final class RingEventLogger implements RingEventListener {
             final int[] left,
             final int[] failedToAnnounce) {
         onRingInstalled.run();
-        history.onRingFormed(ringId, members, joined, left, failedToAnnounce);
+        journal.onRingFormed(ringId, members, joined, left, failedToAnnounce);
         LOG.atInfo()
                 .addMarker(LogMarkers.NOTICE)
                 .addKeyValue("id", "membership-changed")
@@ -112,12 +112,12 @@ public final class RingEventLogger implements RingEventListener {
 
     @Override
     public void pauseEnded(final long pauseMs) {
-        history.onPause(pauseMs);
+        journal.onPause(pauseMs);
     }
 
     @Override
     public void pauseDetected(final long pauseMs) {
-        history.onPause(pauseMs);
+        journal.onPause(pauseMs);
         LOG.warn("Process pause detected for {} ms, flushing membership messages.", pauseMs);
     }
 
@@ -145,7 +145,7 @@ public final class RingEventLogger implements RingEventListener {
     @Override
     public void memberExited(final int nodeId, final byte[] noticeHash) {
         onExitNotice.accept(noticeHash);
-        history.onMemberExited(nodeId);
+        journal.onMemberExited(nodeId);
         LOG.info(
                 LogMarkers.NOTICE,
                 "A processor failed, forming new configuration: received the exit notice of node {}.",
@@ -166,7 +166,7 @@ public final class RingEventLogger implements RingEventListener {
 
     @Override
     public void linksMissing(final String pairs, final String clique) {
-        history.linksMissing(pairs);
+        journal.linksMissing(pairs);
         if (pairs.isEmpty()) {
             LOG.info(LogMarkers.NOTICE, "Full connectivity restored: no link between running nodes is down or lossy.");
         } else {
@@ -179,7 +179,7 @@ public final class RingEventLogger implements RingEventListener {
 
     @Override
     public void idConflict(final NodeIdConflict kind, final int nodeId) {
-        history.idConflict(kind, nodeId);
+        journal.idConflict(kind, nodeId);
     }
 
     @Override

@@ -166,18 +166,24 @@ public final class CfgService extends Service {
     }
 
     private void onKillNode(final MessageReader message, final int nodeId) {
+        final String killer = Integer.toUnsignedString(nodeId);
+        final String reason = message.getName(KILL_REASON);
+        final String explanation = "killed by node " + killer + ": " + reason;
         if (message.getInt(NODE_ID) == context.localNodeId()) {
-            final String killer = Integer.toUnsignedString(nodeId);
-            final String reason = message.getName(KILL_REASON);
             LOGGER.error("Killed by node {} : {}", killer, reason);
-            context.control().exitNow(KILLED, "killed by node " + killer + ": " + reason);
+            context.control().exitNow(KILLED, explanation);
+        } else {
+            context.control().expectExit(message.getInt(NODE_ID), explanation);
         }
     }
 
     private void onShutdown(final int nodeId) {
         LOGGER.info(LogMarkers.NOTICE, "Node {} was shut down by sysadmin", Integer.toUnsignedString(nodeId));
+        final String reason = "shut down by an administrator";
         if (nodeId == context.localNodeId()) {
-            context.control().shutDown(0);
+            context.control().shutDown(0, reason);
+        } else {
+            context.control().expectExit(nodeId, reason);
         }
     }
 

@@ -5,6 +5,7 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.model.ConfigSummary;
+import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.log.Loggers;
 import org.gatun.engine.service.MemberCmapKeys;
@@ -56,7 +57,9 @@ final class ConfigVersionExchange implements SyncService {
     private final Supplier<String> summary;
     private final MessageWriter writer = new MessageWriter();
     private final ServiceTimers.Timer retry;
-    private boolean alone;
+    /** The members that were in this node's previous ring. */
+    private int[] stayed = {};
+
     private boolean first = true;
     private long localVersion;
     private long highestVersion;
@@ -73,7 +76,7 @@ final class ConfigVersionExchange implements SyncService {
 
     @Override
     public void syncInit(final int[] transitional, final int[] members, final RingId ringId) {
-        alone = transitional.length == 0;
+        stayed = transitional;
         localVersion = context.config().getU64(KEY, 0);
         highestVersion = localVersion;
     }
@@ -85,7 +88,7 @@ final class ConfigVersionExchange implements SyncService {
 
     @Override
     public void syncActivate() {
-        if (alone || !first) {
+        if (stayed.length == 0 || !first) {
             return;
         }
         first = false;
@@ -95,8 +98,13 @@ final class ConfigVersionExchange implements SyncService {
                     Long.toUnsignedString(highestVersion),
                     Long.toUnsignedString(localVersion));
             // C corosync exits with 0, and its unit fails only because ExecStop= finds no engine.
-            context.control().shutDown(ConfigurationException.EXIT_CONFIGURATION);
+            context.control().shutDown(ConfigurationException.EXIT_CONFIGURATION, outdated(localVersion));
         }
+    }
+
+    private String outdated(final long version) {
+        return "its config_version " + Long.toUnsignedString(version) + " was lower than the cluster's "
+                + Long.toUnsignedString(highestVersion);
     }
 
     private void onMessage(final MessageReader message, final int nodeId) {
@@ -114,7 +122,14 @@ final class ConfigVersionExchange implements SyncService {
             if (KEY.equals(message.getName(item))) {
                 final boolean number =
                         message.getU8(item + ITEM_TYPE) == ConfigValueType.U64.code() && valueLength == 8;
-                onVersion(nodeId, number ? message.getLong(item + ITEM_VALUE) : 0);
+                final long version = number ? message.getLong(item + ITEM_VALUE) : 0;
+                onVersion(nodeId, version);
+                if (message.getU8(REASON) == REASON_SYNC
+                        && version != 0
+                        && Long.compareUnsigned(version, highestVersion) < 0
+                        && !NodeIds.contains(stayed, nodeId)) {
+                    context.control().expectExit(nodeId, outdated(version));
+                }
             } else if (SUMMARY.equals(message.getName(item)) && valueLength <= ConfigMap.VALUE_LENGTH_MAX) {
                 final byte[] text = new byte[(int) valueLength];
                 message.getBytes(item + ITEM_VALUE, text, text.length);

@@ -170,7 +170,8 @@ public final class JournalEntry {
         return put(field, ids.toString());
     }
 
-    static String sanitize(final String text) {
+    /** Returns text as a field would hold it. */
+    public static String sanitize(final String text) {
         final char[] chars =
                 text.substring(0, Math.min(text.length(), TEXT_MAX)).toCharArray();
         for (int i = 0; i < chars.length; i++) {

@@ -9,7 +9,7 @@ public enum JournalField {
     AT(Type.NUMBER),
     /** How far that clock has been stepped since the engine started. */
     STEP(Type.NUMBER),
-    /** The id of the node's ring. */
+    /** The id of a new ring, or else of the node's last ring that finished its synchronisation. */
     RING(Type.TEXT),
     /** The id of the previous ring that finished its synchronisation. Absent after a start. */
     BEFORE(Type.TEXT),

@@ -11,6 +11,7 @@ import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.Loggers;
+import org.gatun.engine.service.journal.VoteCount;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.slf4j.Logger;
@@ -180,6 +181,22 @@ final class QuorumCalculator {
         }
         updateQuorate(tally.totalVotes());
         listener.onRecalculated();
+    }
+
+    /** Returns the result of the last recalculation. */
+    VoteCount result() {
+        return new VoteCount(
+                ringId, quorate, calculate(false, 0).totalVotes(), highestExpected(), quorum, deviceState());
+    }
+
+    private VoteCount.Device deviceState() {
+        if (!us.is(VoteNode.FLAG_QDEVICE_REGISTERED)) {
+            return device.votes > 0 ? VoteCount.Device.UNREGISTERED : VoteCount.Device.NONE;
+        }
+        if (us.is(VoteNode.FLAG_QDEVICE_CAST_VOTE)) {
+            return VoteCount.Device.VOTING;
+        }
+        return us.is(VoteNode.FLAG_QDEVICE_ALIVE) ? VoteCount.Device.ABSTAINING : VoteCount.Device.SILENT;
     }
 
     /** Returns which sets of current and former members would be quorate. */

@@ -452,6 +452,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     public void onRecalculated() {
         if (!synchronising) {
             context.updateQuorumRule(count.rule());
+            context.control().votesCounted(count.result());
         }
     }
 

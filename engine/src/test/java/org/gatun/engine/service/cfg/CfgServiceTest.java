@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.EngineControl;
@@ -159,6 +160,7 @@ final class CfgServiceTest {
         ring.run();
         assertEquals(List.of(), one.control());
         assertEquals(List.of("exit now 255"), two.control());
+        assertEquals(Map.of(2, "killed by node 1: Killed by corosync-cfgtool"), one.expectedExits());
         Marshal.putInt(request, CfgMessages.ARGUMENT, 3);
         assertEquals(CsError.NOT_EXIST, error(one.call(CfgService.ID, session, request)));
         ring.install(1);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
@@ -365,6 +366,7 @@ final class CmapServiceTest {
         assertEquals(3, older.config().getU64("runtime.members.1.config_version", 0));
         assertEquals(2, node.config().getU64("runtime.members.2.config_version", 0));
         assertEquals(List.of("synchronised", "shut down 8", "synchronised"), older.control());
+        assertEquals(Map.of(2, "its config_version 2 was lower than the cluster's 3"), node.expectedExits());
         assertFalse(node.control().stream().anyMatch(call -> call.startsWith("shut down")));
         node.config().put("totem.config_version", ConfigValue.ofU64(4));
         ring.run();

@@ -22,9 +22,9 @@ public final class ExtensionEnvelope {
     static final int CAPABILITIES = 1;
     /** Envelope type without a body, by which an isolated node announces itself without disturbing any ring. */
     public static final int BEACON = 4;
-    /** Envelope type without a body, which requests the membership history of every member. */
+    /** Envelope type without a body, which requests the journal of every member. */
     public static final int HISTORY_REQUEST = 5;
-    /** Envelope type whose body is the sender's membership history, as text. */
+    /** Envelope type whose body is the sender's journal, as text. */
     public static final int HISTORY_REPLY = 6;
     /** Envelope type whose body holds the additional fields of an {@link OrfToken}. */
     static final int TOKEN = 8;

@@ -1,0 +1,327 @@
+package org.gatun.tools.why;
+
+import static org.gatun.engine.service.journal.JournalField.AT;
+import static org.gatun.engine.service.journal.JournalField.BEFORE;
+import static org.gatun.engine.service.journal.JournalField.DROPPED;
+import static org.gatun.engine.service.journal.JournalField.JOINED;
+import static org.gatun.engine.service.journal.JournalField.MEMBERS;
+import static org.gatun.engine.service.journal.JournalField.NODE;
+import static org.gatun.engine.service.journal.JournalField.QUORUM;
+import static org.gatun.engine.service.journal.JournalField.RING;
+import static org.gatun.engine.service.journal.JournalField.TEXT;
+import static org.gatun.engine.service.journal.JournalField.WAS;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.gatun.engine.service.journal.Journal;
+import org.gatun.engine.service.journal.JournalEntry;
+import org.gatun.engine.service.journal.JournalEntry.Kind;
+
+/** Merges the journals of several nodes into one list of events, each told once. Not thread-safe. */
+public final class Timeline {
+    /** The longest time for which a starting node may be alone before that is worth a line. */
+    private static final long START_MS = 30_000;
+    /** Entries of different nodes that say the same within this time are one event. */
+    private static final long SAME_MS = 3000;
+
+    private static final long CLOCK_DIFFERENCE_MS = 2000;
+
+    /**
+     * Something that has happened to the cluster.
+     *
+     * @param ring the ring that it led to or happened in, or an empty string
+     * @param at when it began
+     * @param involvedNodes the nodes that joined, left, lost quorum or contributed to it
+     * @param text one sentence
+     * @param details further sentences
+     */
+    public record Event(String ring, Instant at, Set<Integer> involvedNodes, String text, List<String> details) {}
+
+    /** An event with the entry that dates it. */
+    private record Dated(Observation by, long orderMs, Event event) {}
+
+    private final Map<Integer, Journal> journals;
+    private final List<Observation> all;
+    private final List<Observation> formerNames;
+    private final HostNames names;
+    private final List<Dated> events = new ArrayList<>();
+
+    /**
+     * Merges journals.
+     *
+     * @param journals by node id; times are given by the clock of the first
+     * @param configured the present names, which may be empty, of nodes that the journals may not name
+     */
+    public Timeline(final Map<Integer, Journal> journals, final Map<Integer, String> configured) {
+        this.journals = journals;
+        all = Observation.of(journals);
+        formerNames = select(one -> one.is(Kind.FORMER_NAME) && one.entry.has(NODE));
+        final Map<Integer, String> known = new HashMap<>(configured);
+        known.values().removeIf(String::isEmpty);
+        journals.values().forEach(journal -> journal.names().forEach(known::putIfAbsent));
+        formerNames
+                .reversed()
+                .forEach(one -> known.putIfAbsent(one.entry.nodes(NODE).getFirst(), one.entry.text(TEXT)));
+        names = new HostNames(known);
+
+        for (final List<Observation> reports : group(
+                        select(Outage::endsRing), one -> one.oldRing.isEmpty() ? one : one.oldRing)
+                .values()) {
+            final Outage outage = new Outage(reports, namesAt(reports.getFirst()));
+            add(outage.first(), outage.explain());
+        }
+        group(select(one -> one.entry.has(JOINED) && !isBriefStart(one)), one -> one.ring)
+                .values()
+                .forEach(this::addArrival);
+        group(
+                        select(one -> !one.isPrelude()),
+                        one -> List.of(one.entry.kind(), one.ring, one.entry.text(TEXT), one.quorumChange()))
+                .values()
+                .forEach(this::addOccurrences);
+        events.sort(Comparator.comparingLong(Dated::orderMs));
+    }
+
+    /** Returns the events, oldest first. */
+    public List<Event> events() {
+        return events.stream().map(Dated::event).toList();
+    }
+
+    /** Returns the events that are dated by an entry of the journals. */
+    public List<Event> eventsOf(final JournalEntry entry) {
+        return events.stream()
+                .filter(dated -> dated.by.entry == entry)
+                .map(Dated::event)
+                .toList();
+    }
+
+    /** Returns the present or last names of nodes, as in {@code alpha and beta}. */
+    public String name(final Collection<Integer> nodes) {
+        return names.of(nodes);
+    }
+
+    /** Returns sentences about what limits the evidence: full journals, disks and clocks. */
+    public List<String> notes() {
+        final List<String> notes = new ArrayList<>();
+        final List<Observation> drops = select(one -> one.entry.has(DROPPED));
+        if (!drops.isEmpty()) {
+            final long most = group(drops, one -> one.node).values().stream()
+                    .mapToLong(own -> own.stream()
+                            .mapToLong(one -> one.entry.number(DROPPED))
+                            .sum())
+                    .max()
+                    .orElseThrow();
+            final long lastMs =
+                    drops.stream().mapToLong(one -> one.clockMs).max().orElseThrow();
+            notes.add("The journal is full on " + names.of(nodes(drops)) + ": up to " + most
+                    + " old or repeated entries before " + time(Instant.ofEpochMilli(lastMs)) + " were dropped.");
+        }
+        for (final Observation one : select(one -> one.is(Kind.NOW))) {
+            if (one.entry.has(TEXT)) {
+                notes.add(names.of(one.node) + " cannot save its journal: " + one.entry.text(TEXT) + '.');
+            }
+            final List<JournalEntry> reference =
+                    journals.get(all.getFirst().node).entries();
+            final long aheadMs = one.entry.number(AT) - reference.getLast().number(AT);
+            // A reply may also be late, which would not show in the alignment.
+            if (Math.min(Math.abs(aheadMs), Math.abs(one.entry.number(AT) - one.clockMs)) > CLOCK_DIFFERENCE_MS) {
+                notes.add("The clock of " + names.of(one.node) + " is " + Observation.duration(Math.abs(aheadMs))
+                        + (aheadMs > 0 ? " ahead" : " behind") + ". Times are by that of "
+                        + names.of(all.getFirst().node) + '.');
+            }
+        }
+        return notes;
+    }
+
+    /** Formats a time in the local zone, to the second. */
+    public static String time(final Instant at) {
+        return DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
+                .format(at.atZone(ZoneId.systemDefault()));
+    }
+
+    /** Returns the names at the time of an entry. A node id may have been given to another host since. */
+    private HostNames namesAt(final Observation when) {
+        HostNames then = names;
+        for (final Observation one : formerNames.reversed()) {
+            if (one.node == when.node && one.orderMs >= when.orderMs) {
+                then = then.with(one.entry.nodes(NODE).getFirst(), one.entry.text(TEXT));
+            }
+        }
+        return then;
+    }
+
+    /** Returns whether this is the ring that a starting node forms alone, shortly before it finds others. */
+    private static boolean isBriefStart(final Observation one) {
+        Observation next = one.next;
+        while (next != null && !next.is(Kind.FORMED)) {
+            next = next.next;
+        }
+        return !one.entry.has(BEFORE)
+                && one.entry.nodes(MEMBERS).size() == 1
+                && next != null
+                && next.oldRing.equals(one.ring)
+                && next.entry.has(JOINED)
+                && next.msSince(one) <= START_MS;
+    }
+
+    /** Returns the node's first ring if it has started just before this one, otherwise {@code null}. */
+    private static Observation start(final Observation one) {
+        Observation before = one.previous;
+        while (before != null && !before.is(Kind.FORMED)) {
+            before = before.previous;
+        }
+        return !one.entry.has(BEFORE) ? one : before != null && isBriefStart(before) ? before : null;
+    }
+
+    /** Tells a ring from the perspective of the largest group that was running before. */
+    private void addArrival(final List<Observation> reports) {
+        final Observation main = Collections.max(
+                reports,
+                Comparator.comparing((final Observation one) -> start(one) == null)
+                        .thenComparingInt(one -> one.survivors().size()));
+        final HostNames then = namesAt(main);
+        final List<Observation> starts =
+                reports.stream().map(Timeline::start).filter(Objects::nonNull).toList();
+        final List<Integer> others = main.entry.nodes(JOINED);
+        others.removeAll(nodes(starts));
+        final List<String> clauses = new ArrayList<>();
+        if (!starts.isEmpty()) {
+            clauses.add(then.of(nodes(starts)) + " started");
+        }
+        if (!others.isEmpty()) {
+            clauses.add(start(main) == null ? then.of(others) + " joined" : "formed a ring with " + then.of(others));
+        }
+        final List<String> details = new ArrayList<>(List.of(main.ringDetail()));
+        final List<Observation> fresh = starts.stream()
+                .map(one -> one.previous)
+                .filter(one -> one != null && one.is(Kind.START) && one.previous == null && !one.entry.has(DROPPED))
+                .toList();
+        if (!fresh.isEmpty()) {
+            details.add("There is no earlier journal of " + then.of(nodes(fresh)) + '.');
+        }
+        others.addAll(nodes(starts));
+        final String quorum = switch (main.entry.text(QUORUM)) {
+            case "yes" -> main.entry.text(WAS).equals("yes") ? "" : "; the ring gained quorum";
+            case "no" -> "; the ring had no quorum";
+            case "none" -> "";
+            default -> "; the ring had not synchronised";
+        };
+        final String delay =
+                start(main) == null && !Outage.endsRing(main) && !main.entry.denies(WAS) && main.stoppedMs() > SAME_MS
+                        ? "; service stopped for " + main.downtime()
+                        : "";
+        events.add(new Dated(
+                main,
+                main.orderMs,
+                new Event(
+                        main.entry.text(RING),
+                        Instant.ofEpochMilli(main.clockMs),
+                        new TreeSet<>(others),
+                        HostNames.and(clauses) + quorum + delay + '.',
+                        details)));
+    }
+
+    /** Splits entries that say the same into the occasions on which they were recorded. */
+    private void addOccurrences(final List<Observation> same) {
+        final List<Observation> occasion = new ArrayList<>();
+        for (final Observation one : same.stream()
+                .sorted(Comparator.comparingLong(each -> each.orderMs))
+                .toList()) {
+            if (!occasion.isEmpty()
+                    && (one.orderMs - occasion.getFirst().orderMs > SAME_MS
+                            || nodes(occasion).contains(one.node))) {
+                addWithinRing(occasion);
+                occasion.clear();
+            }
+            occasion.add(one);
+        }
+        addWithinRing(occasion);
+    }
+
+    private void addWithinRing(final List<Observation> reports) {
+        final Observation first = reports.getFirst();
+        final HostNames then = namesAt(first);
+        final String who = then.of(nodes(reports));
+        final String text = first.entry.text(TEXT);
+        final List<String> details = new ArrayList<>();
+        final String sentence = switch (first.entry.kind()) {
+            case VOTES -> {
+                details.add("Ring " + first.entry.text(RING) + ": " + first.votes() + '.');
+                yield voteChange(reports, who);
+            }
+            case STALL -> {
+                details.addAll(Outage.symptoms(reports, then));
+                final List<String> faults = Outage.ownFaults(reports, then);
+                yield (faults.isEmpty() ? "the token was late on " + who : HostNames.and(faults))
+                        + "; members and quorum did not change; service stopped for "
+                        + Observation.duration(first.stoppedMs());
+            }
+            case RELOAD -> who + " reloaded the configuration" + (text.isEmpty() ? "" : " (" + text + ')');
+            case REFUSAL -> who + " refused a reload: " + text;
+            case DAMAGE -> who + " could not read the earlier journal: " + text;
+            case SAVED -> "last sign of life in the journal of " + who;
+            default -> "";
+        };
+        if (!sentence.isEmpty() && !Outage.endsRing(first)) {
+            add(first, event(first, nodes(reports), sentence, details));
+        }
+    }
+
+    private static String voteChange(final List<Observation> reports, final String who) {
+        final Observation last = Collections.max(reports, Comparator.comparingLong(one -> one.recovery().orderMs));
+        final boolean followsReload = reports.stream()
+                .anyMatch(one -> one.previous != null
+                        && (one.previous.is(Kind.RELOAD) || one.previous.is(Kind.REFUSAL))
+                        && one.msSince(one.previous) < SAME_MS);
+        return last.entry.text(TEXT) + (followsReload ? " after a reload" : "") + "; " + who + ' ' + last.quorumChange()
+                + (last.serves() || last.entry.denies(WAS) ? "" : "; service stopped for " + last.downtime());
+    }
+
+    private void add(final Observation by, final Event event) {
+        // The last token may be older than the previous ring's entry.
+        final boolean followsRing = by.previous != null && by.previous.is(Kind.FORMED) && by.previous.entry.has(QUORUM);
+        events.add(new Dated(
+                by,
+                Math.max(by.orderMs - by.stoppedMs(), followsRing ? by.previous.orderMs + 1 : Long.MIN_VALUE),
+                event));
+    }
+
+    /** Returns an event that began when service stopped for an entry's node. */
+    static Event event(
+            final Observation by, final Collection<Integer> nodes, final String sentence, final List<String> details) {
+        return new Event(
+                by.entry.text(RING),
+                Instant.ofEpochMilli(by.clockMs - by.stoppedMs()),
+                new TreeSet<>(nodes),
+                sentence + '.',
+                details);
+    }
+
+    private List<Observation> select(final Predicate<Observation> test) {
+        return all.stream().filter(test).toList();
+    }
+
+    static List<Integer> nodes(final List<Observation> reports) {
+        return reports.stream().map(one -> one.node).toList();
+    }
+
+    /** Groups items in the order of their first occurrence. */
+    static <K, T> Map<K, List<T>> group(final List<T> items, final Function<T, K> key) {
+        return items.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+    }
+}

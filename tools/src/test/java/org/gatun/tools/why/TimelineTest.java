@@ -1,0 +1,221 @@
+package org.gatun.tools.why;
+
+import static org.gatun.engine.service.journal.JournalField.AT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.gatun.engine.service.journal.Journal;
+import org.gatun.engine.service.journal.JournalEntry;
+import org.gatun.engine.service.journal.JournalEntry.Kind;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class TimelineTest {
+    private static final String KEPT = "; quorum yes; was yes; votes 2; expected 3; needed 2";
+    private static final String LOST = "; quorum no; was yes; votes 1; expected 3; needed 2";
+    private static final String WITHOUT_3 =
+            "formed; at 17000; ring 1.c; before 1.8; members 1 2; missing 3; stopped 7000" + KEPT;
+    private static final String ALONE =
+            "formed; at 17000; ring 3.c; before 1.8; members 3; missing 1 2; stopped 7000" + LOST;
+    private static final String MERGED = "formed; at 40000; ring 1.10; members 1 2 3" + KEPT;
+
+    private final Map<Integer, Journal> journals = new LinkedHashMap<>();
+
+    /** Sets a node's journal, which begins with a ring of three. */
+    private void record(final int node, final String... entries) {
+        journals.put(
+                node,
+                Journal.parse("name 1 alpha | name 2 beta | name 3 gamma | formed; at 1000; ring 1.8; members 1 2 3;"
+                        + " joined 1 2 3; quorum yes | " + String.join(" | ", entries)));
+    }
+
+    private Timeline timeline() {
+        return new Timeline(journals, Map.of());
+    }
+
+    /** Asserts the second and the sentence of each event after the first ring. */
+    private void assertEvents(final String... texts) {
+        assertEquals(
+                List.of(texts),
+                timeline().events().stream()
+                        .skip(1)
+                        .map(event -> event.at().getEpochSecond() + " " + event.text())
+                        .toList());
+    }
+
+    @Test
+    void shouldTellDeadHostOnce() {
+        record(1, WITHOUT_3 + "; down-links link 0 to node 3");
+        record(2, WITHOUT_3 + "; down-links link 0 to node 3");
+        assertEvents(
+                "10 contact was lost with gamma (host, engine or network failure); alpha and beta kept quorum; service stopped for 7.0 s.");
+        assertEquals(
+                List.of(
+                        "alpha and beta found link 0 to node 3 down.",
+                        "Ring 1.c: node 3 left; members 1 2; 2 of 3 votes, 2 needed."),
+                timeline().events().getLast().details());
+        assertEquals(Set.of(3), timeline().events().getLast().involvedNodes());
+    }
+
+    @Test
+    void shouldNotGuessTheOtherSideOfAnOngoingSplit() {
+        record(3, ALONE, "now; at 3630000; step 3600000; ring 3.c");
+        assertEvents(
+                "10 contact was lost with alpha and beta (host, engine or network failure); gamma lost quorum; service stopped for 20.0 s so far on gamma.");
+        assertEquals(
+                "No journal shows whether alpha and beta had quorum.",
+                timeline().events().getLast().details().getFirst());
+    }
+
+    @Test
+    void shouldTellBothSidesOfSplitByLocalClock() {
+        record(3, ALONE, MERGED + "; before 3.c; joined 1 2", "now; at 50000");
+        record(1, WITHOUT_3, MERGED + "; before 1.c; joined 3", "now; at 50000");
+        journals.put(
+                1,
+                new Journal(
+                        Map.of(),
+                        journals.get(1).entries().stream()
+                                .map(entry -> entry.with(AT, entry.number(AT) + 3_600_000))
+                                .toList(),
+                        List.of()));
+        assertEvents(
+                "10 contact was lost with gamma, which kept running; alpha and beta kept quorum, gamma lost quorum; service stopped for 7.0 s, and for 30.0 s on gamma.",
+                "40 gamma joined.");
+        assertEquals(
+                List.of("The clock of alpha is 1 h 0 min ahead. Times are by that of gamma."),
+                timeline().notes());
+    }
+
+    @Test
+    void shouldPointOutTwoQuorums() {
+        record(1, WITHOUT_3);
+        record(3, ALONE + KEPT);
+        assertTrue(timeline().events().getLast().text().contains("kept quorum in separate rings"));
+    }
+
+    @Test
+    void shouldNotSayThatEvictedNodeKeptQuorum() {
+        record(
+                3,
+                "stall; at 39900; ring 1.8; stopped 29900; pause 29000",
+                MERGED + "; before 1.8; joined 1 2; missing 1 2; stopped 100; pause 29000");
+        record(1, WITHOUT_3, MERGED + "; before 1.c; joined 3");
+        assertEvents(
+                "10 gamma paused for 29.0 s; alpha and beta kept quorum; service stopped for 7.0 s, and for 30.0 s on gamma.",
+                "40 gamma joined.");
+    }
+
+    @Test
+    void shouldDateCrashByPeersAndOmitFirstRingOfRestart() {
+        record(
+                3,
+                "crash; at 6000; ring 1.8",
+                "start; at 38000",
+                "formed; at 39000; ring 3.9; members 3; joined 3; quorum no",
+                MERGED + "; before 3.9; joined 1 2");
+        record(
+                1,
+                "formed; at 10020; ring 1.c; before 1.8; members 1 2; exited 3; stopped 20" + KEPT,
+                MERGED + "; before 1.c; joined 3");
+        assertEvents(
+                "10 gamma exited without leaving (engine crashed or killed); alpha and beta kept quorum; service stopped for 20 ms.",
+                "40 gamma started.");
+    }
+
+    @Test
+    void shouldNotBlameResetThatFollowedTokenLoss() {
+        record(1, WITHOUT_3);
+        record(3, "crash; at 15000; ring 1.8; stopped 5000");
+        assertEvents(
+                "10 contact was lost with gamma, which kept running; alpha and beta kept quorum; service stopped for 7.0 s.");
+        assertEquals(
+                "Then gamma stopped without a recorded exit (crash, kill or reset).",
+                timeline().events().getLast().details().getFirst());
+    }
+
+    @Test
+    void shouldGiveReasonOfPeerUnderItsNameOfThatTime() {
+        record(
+                1,
+                "peer-exit; at 17000; ring 1.8; node 3; text too old",
+                WITHOUT_3,
+                "former-name; at 20000; node 3; text omega",
+                MERGED + "; before 1.c; joined 3");
+        assertEvents(
+                "10 omega exited (too old); alpha and beta kept quorum; service stopped for 7.0 s.",
+                "40 gamma joined.");
+    }
+
+    @Test
+    void shouldNotMeasureQuorumLossAcrossGap() {
+        record(
+                1,
+                "votes; at 10000; ring 1.8; text it left" + LOST,
+                "reload; at 12000; ring 1.8",
+                "votes; at 90000; ring 1.8; text it came; quorum yes; was no; dropped 7; gap 1");
+        assertEvents(
+                "10 it left; alpha lost quorum; service stopped for at least 2.0 s.",
+                "12 alpha reloaded the configuration.",
+                "90 it came; alpha gained quorum.");
+        assertTrue(timeline().notes().getFirst().startsWith("The journal is full on alpha: up to 7 "));
+    }
+
+    @Test
+    void shouldTellPastAndOngoingStalls() {
+        record(1, "stall; at 12000; ring 1.8; stopped 2000", "now; at 25000; ring 1.8; stopped 5000");
+        record(2, "stall; at 12010; ring 1.8; stopped 2000; pause 1900");
+        assertEvents(
+                "10 beta paused for 1.9 s; members and quorum did not change; service stopped for 2.0 s.",
+                "20 the token stopped reaching alpha; no new ring has decided on quorum yet; service stopped for 5.0 s so far.");
+    }
+
+    @Test
+    void shouldNotBlameTokenForUnfinishedSynchronisation() {
+        record(
+                1,
+                "formed; at 10000; ring 1.c; before 1.8; members 1 2 3 4; joined 4",
+                "now; at 30000; ring 1.8; stopped 21000");
+        assertEvents(
+                "9 synchronisation did not finish on alpha; no new ring has decided on quorum yet; service stopped for 21.0 s so far.",
+                "10 node 4 joined; the ring had not synchronised.");
+    }
+
+    @Test
+    void shouldKeepOrderAfterClockAndRingIdsWereReset() {
+        record(
+                1,
+                "exit; at 90000; ring 1.8; text a signal",
+                "start; at 1000",
+                "formed; at 2000; ring 1.8; members 1; joined 1; quorum no",
+                "crash; at 5000; ring 1.8");
+        assertEvents(
+                "90 alpha exited (a signal); service stopped for at least 4.0 s on alpha.",
+                "2 alpha started; the ring had no quorum.",
+                "5 alpha stopped without a recorded exit (crash, kill or reset).");
+    }
+
+    @Test
+    void shouldAcceptEntriesWithoutFields() {
+        for (final Kind kind : Kind.values()) {
+            record(1, new JournalEntry(kind).toString(), WITHOUT_3);
+            assertTrue(timeline().events().toString().contains("contact was lost with gamma"), kind::name);
+        }
+    }
+
+    @Test
+    void shouldExplainMissingAndDamagedFiles(@TempDir final Path directory) throws IOException {
+        assertTrue(MemberJournals.read(directory, true).problems().getFirst().startsWith("There is no journal in "));
+        final Path file = Files.writeString(directory.resolve("journal_2"), "noise");
+        assertEquals(
+                List.of("Cannot read the journal " + file + ": it is truncated, damaged or has an unknown format."),
+                MemberJournals.read(directory, true).problems());
+    }
+}
