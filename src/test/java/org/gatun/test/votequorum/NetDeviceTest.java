@@ -98,8 +98,8 @@ class NetDeviceTest {
     @Tag("full")
     void shouldReportASilentArbiterWhoseDeviceStillVotes() {
         TestPrerequisite.require(TestPrerequisite.C_QDEVICE);
-        try (VoteCluster ring =
-                new VoteCluster(new EngineMix("GCC"), "Qdevice", "wait_for_all: 1\n" + DEVICE.formatted("lms"))) {
+        try (VoteCluster ring = new VoteCluster(
+                new EngineMix("GCC"), "Qdevice WaitForAll", "wait_for_all: 1\n" + DEVICE.formatted("lms"))) {
             removeArbiterFromNodelist(ring);
             arbiter(ring);
             ring.start("1 2");
