@@ -73,7 +73,8 @@ class StatusTest {
             await(both, 1, "WARNING: the ring is missing node3 (3)\n");
             final String report = status(cluster.engine(1)).output();
             assertTrue(
-                    report.matches("(?s).* 3  node3  MISSING .*\nRecent changes.*(node3 (left|exited)|lost with node3).*"),
+                    report.matches(
+                            "(?s).* 3  node3  MISSING .*\nRecent changes.*(node3 (left|exited)|lost with node3).*"),
                     report);
             cluster.network().partition(List.of(List.of(1), List.of(2), List.of(3)));
             await(both, 2, "CRITICAL: this partition has no quorum\n");
@@ -105,7 +106,7 @@ class StatusTest {
                 MetricsServerFixture exporter = new MetricsServerFixture(cluster.engine(1))) {
             final EngineUnderTest two = cluster.engine(2);
             two.editConfiguration(text -> text.replace("token: 1000", "token: 1700"));
-            awaitReport(cluster.engine(1), "WARNING: corosync.conf differs .* on node2 \\(2\\): totem.token\\. .*");
+            awaitReport(cluster.engine(1), "WARNING: corosync.conf.* differs .* on node2 \\(2\\): totem.token\\. .*");
 
             cluster.engine(3).editConfiguration(text -> text.replace("token: 1000", "token: 1000\nconfig_version: 7"));
             cluster.engine(3).run("corosync-cfgtool", "-R").orThrow();

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.gatun.client.CsException;
+import org.gatun.engine.service.journal.JournalEntry;
 import org.gatun.engine.service.journal.JournalField;
 import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.RingLatencyProbe;
@@ -50,6 +51,7 @@ public final class AdviseTool extends AdminTool {
     private RingLatencyProbe.Rotations rotations;
     private double localPauseMs;
     private long recordedPauseMs;
+    private long recordedStallMs;
     private long lostTokens;
     /** The configured nodes that were missing at the start or the end of the measurement. */
     private List<Integer> unseen;
@@ -93,20 +95,23 @@ public final class AdviseTool extends AdminTool {
                 .toList();
         localPauseMs = longestPauseMs(engine);
         lostTokens = (long) engine.number("stats.srp.operational_token_lost");
-        recordedPauseMs = MemberJournals.collect(endpoint(), engine).stream()
+        final List<JournalEntry> past = MemberJournals.collect(endpoint(), engine).stream()
                 .flatMap(members -> members.journals().values().stream())
                 .flatMap(journal -> journal.entries().stream())
+                .toList();
+        recordedPauseMs = past.stream()
                 .mapToLong(entry -> entry.number(JournalField.PAUSE))
                 .max()
                 .orElse(0);
         gaps = SurvivedGaps.collect(endpoint(), engine);
+        recordedStallMs = SurvivedGaps.recordedStallMs(past);
         observed = engine.isGatun() ? Duration.ofMillis(gaps.observedMs()) : Duration.ofSeconds(seconds);
         final TimeoutRecommendation.Evidence evidence = new TimeoutRecommendation.Evidence(
                 rotations.messages() < MIN_MESSAGES ? 0 : rotations.p99Ms(),
                 // The probe's latency includes the pauses of this tool.
                 engine.isGatun() ? (double) gaps.longestStallMs() : rotations.maxMs(),
                 Math.max(
-                        (double) Math.max(gaps.longestMs(), recordedPauseMs),
+                        (double) Math.max(gaps.longestMs(), Math.max(recordedPauseMs, recordedStallMs)),
                         Math.max(rotations.maxMs(), localPauseMs)));
         final TimeoutRecommendation advice =
                 TimeoutRecommendation.of(engine.keys(), evidence, mayLower(), minTokenMs, WatchdogLimit.detect());
@@ -172,6 +177,10 @@ public final class AdviseTool extends AdminTool {
                         ? "; the longest gap between tokens that the ring survived was " + gaps.longestMs() + " ms"
                                 + (gaps.longestMs() > gaps.longestStallMs() ? " (a token hold or a merge)" : "")
                         : ", because C corosync records no gaps between tokens"));
+        if (recordedStallMs > gaps.longestMs()) {
+            output().line("History:   service stopped for " + recordedStallMs
+                    + " ms without a change of members; see gatun why");
+        }
         if (recordedPauseMs > gaps.longestMs()) {
             output().line("History:   a member paused for " + recordedPauseMs
                     + " ms; see gatun why. To cover that too, use --min-token");
@@ -219,6 +228,7 @@ public final class AdviseTool extends AdminTool {
                 .put("observed_ms", observed.toMillis())
                 .put("longest_token_gap_ms", gaps.longestMs())
                 .put("longest_token_stall_ms", gaps.longestStallMs())
+                .put("longest_recorded_stall_ms", recordedStallMs)
                 .put("lost_tokens", lostTokens);
         final Json inForce = new Json()
                 .put("token", advice.before().token())

@@ -14,6 +14,8 @@ import org.gatun.client.CsException;
 import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.service.HealthReport;
 import org.gatun.engine.service.MemberReport;
+import org.gatun.engine.service.journal.JournalEntry;
+import org.gatun.engine.service.journal.JournalField;
 import org.gatun.engine.totem.srp.state.TokenGaps;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.observe.EngineState;
@@ -42,6 +44,21 @@ public record SurvivedGaps(long longestMs, long longestStallMs, long observedMs)
                     .map(id -> Objects.toString(reports.get(id), ""))
                     .toList());
         }
+    }
+
+    /**
+     * Returns the longest stop without a change of members in journals, which outlast restarts. Its cause may have been
+     * repaired since, so it should only keep a timeout from being lowered.
+     */
+    public static long recordedStallMs(final List<JournalEntry> entries) {
+        return entries.stream()
+                .filter(entry -> entry.kind() == JournalEntry.Kind.STALL
+                        || entry.kind() == JournalEntry.Kind.FORMED
+                                && entry.left().isEmpty()
+                                && !entry.has(JournalField.JOINED))
+                .mapToLong(entry -> entry.number(JournalField.STOPPED))
+                .max()
+                .orElse(0);
     }
 
     /** Combines health reports. A member without a valid one has observed nothing. */

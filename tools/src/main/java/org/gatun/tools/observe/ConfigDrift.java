@@ -55,8 +55,8 @@ public final class ConfigDrift {
         drift.checkEach(
                 "config-not-loaded",
                 Finding.FILE,
-                "a restart would load another configuration on %s: %s. Undo the change, or make it on all nodes and "
-                        + RELOAD,
+                "corosync.conf, or what it refers to, differs from the running configuration on %s: %s. "
+                        + "Undo the change, or make it on all nodes and " + RELOAD,
                 _ -> risk.ofReload());
         drift.checkEach(
                 "config-not-loaded",

@@ -9,6 +9,8 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.TotemTunables;
 import org.gatun.engine.service.HealthReport;
+import org.gatun.engine.service.journal.JournalEntry;
+import org.gatun.engine.service.journal.JournalField;
 import org.gatun.tools.check.TimeoutRecommendation.Evidence;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +103,15 @@ class TimeoutRecommendationTest {
                 new SurvivedGaps(9000, 8000, 2000), SurvivedGaps.of(List.of(report.formatted(700, 0, 2000), veteran)));
         assertEquals(
                 new SurvivedGaps(9000, 8000, 0), SurvivedGaps.of(List.of(veteran, HealthReport.LONGEST_GAP + "=x")));
+    }
+
+    @Test
+    void shouldRememberTheJournalsStallsButNotItsDeadHosts() {
+        final JournalEntry stall = new JournalEntry(JournalEntry.Kind.STALL).with(JournalField.STOPPED, 10_000);
+        final JournalEntry formed = new JournalEntry(JournalEntry.Kind.FORMED).with(JournalField.STOPPED, 40_000);
+        assertEquals(40_000, SurvivedGaps.recordedStallMs(List.of(stall, formed)));
+        assertEquals(
+                10_000, SurvivedGaps.recordedStallMs(List.of(stall, formed.with(JournalField.MISSING, List.of(2)))));
     }
 
     @Test

@@ -75,7 +75,7 @@ class ConfigDriftTest {
         assertWarnings(
                 "reload-refused[2]: the last reload failed on node 2: line 3: 100% ? wrong. Correct that "
                         + "before a node restarts, and run corosync-cfgtool -R",
-                "config-not-loaded[1, 3]: a restart would load another configuration on node 1, node 3: "
+                "config-not-loaded[1, 3]: corosync.conf, or what it refers to, differs from the running configuration on node 1, node 3: "
                         + "totem.token. Undo the change, or make it on all nodes and run corosync-cfgtool -R");
     }
 
