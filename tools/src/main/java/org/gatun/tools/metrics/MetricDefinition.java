@@ -45,7 +45,7 @@ record MetricDefinition(String key, Pattern pattern, MetricFamily family, double
     private static MetricDefinition parse(final String keyPrefix, final String metricPrefix, final String[] fields) {
         final String key = keyPrefix + fields[0];
         final String unit = PER_SECOND.containsKey(fields[2]) ? "seconds" : fields[2].replace("-", "");
-        final String name = metricPrefix + fields[0].replaceFirst("_us$", "");
+        final String name = metricPrefix + fields[0].replaceFirst("_[mu]s$", "");
         final Matcher placeholders = PLACEHOLDER.matcher(key.replace(".", "\\."));
         final List<String> labels =
                 placeholders.results().map(found -> found.group(1)).toList();
