@@ -212,7 +212,7 @@ public final class Timeline {
                 .filter(one -> one != null && one.is(Kind.START) && one.previous == null && !one.entry.has(DROPPED))
                 .toList();
         if (!fresh.isEmpty()) {
-            details.add("There is no earlier journal of " + then.of(nodes(fresh)) + '.');
+            details.add("No earlier journal was read on " + then.of(nodes(fresh)) + '.');
         }
         others.addAll(nodes(starts));
         final String quorum = switch (main.entry.text(QUORUM)) {

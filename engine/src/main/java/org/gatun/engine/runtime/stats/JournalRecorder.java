@@ -106,6 +106,7 @@ public final class JournalRecorder implements Agent {
     private long gatherNs;
     private long lastTokenNs;
     private long workNs;
+    private long checkedStallNs;
     private long pauseMs;
     private long pauseEndNs;
     private String missingLinks = "";
@@ -294,7 +295,7 @@ public final class JournalRecorder implements Agent {
     }
 
     /**
-     * Records a new ring. Call after {@link #onGather}.
+     * Records a new ring.
      *
      * @param failedToAnnounce the nodes that left without a leave message
      */
@@ -304,6 +305,8 @@ public final class JournalRecorder implements Agent {
             final int[] joined,
             final int[] left,
             final int[] failedToAnnounce) {
+        // Begins the change if its gather was not reported, as in the simulator.
+        onGather(GatherReason.JOIN_IN_OPERATIONAL);
         final List<Integer> unannounced = list(failedToAnnounce);
         final List<Integer> gone = change.left();
         for (final int nodeId : left) {
@@ -373,10 +376,13 @@ public final class JournalRecorder implements Agent {
             return;
         }
         final boolean wasStalled = isStalled;
-        isStalled = nowNs - stopNs() > stallNs();
+        // A reload may have shortened the hold since the last check.
+        final long limitNs = Math.max(checkedStallNs, stallNs());
+        checkedStallNs = stallNs();
+        isStalled = nowNs - stopNs() > limitNs;
         final long gapNs = counters.recentGapNs;
         counters.recentGapNs = 0;
-        if (change == null && gapNs > stallNs()) {
+        if (change == null && gapNs > limitNs) {
             final long agoNs = nowNs - counters.recentGapEndNs;
             add(entry(Kind.STALL)
                     .with(AT, wallClockMs.getAsLong() - agoNs / NANOS_PER_MS)

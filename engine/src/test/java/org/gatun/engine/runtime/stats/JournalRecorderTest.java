@@ -53,7 +53,7 @@ class JournalRecorderTest {
     @AutoClose
     private final LogCapture log = new LogCapture("TOTEM");
 
-    private final TotemParameters parameters = new TotemParametersBuilder(2).build(1);
+    private TotemParameters parameters = new TotemParametersBuilder(2).build(1);
 
     @TempDir
     private Path directory;
@@ -190,6 +190,16 @@ class JournalRecorderTest {
                 entries(Kind.STALL).toString());
         form(1, 2);
         assertFalse(entries(Kind.FORMED).getLast().has(PAUSE));
+    }
+
+    @Test
+    void shouldNotTakeHoldBeforeReloadForStall() {
+        final TotemParameters reloaded = parameters;
+        parameters = new TotemParametersBuilder(2).with("token", 30_000).build(1);
+        pass(5000, false);
+        parameters = reloaded;
+        pass(1, true);
+        assertEquals(List.of(), entries(Kind.STALL));
     }
 
     @Test

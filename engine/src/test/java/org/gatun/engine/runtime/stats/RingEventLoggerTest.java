@@ -7,9 +7,7 @@ import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingCounters;
-import org.gatun.engine.totem.srp.state.RingState;
 import org.junit.jupiter.api.Test;
 
 class RingEventLoggerTest {
@@ -22,7 +20,6 @@ class RingEventLoggerTest {
 
     @Test
     void shouldLogMembershipWithIdAndFields() {
-        ringLog.stateEntered(RingState.GATHER, GatherReason.INTERFACE_CHANGE, RingId.NONE);
         try (LogCapture log = new LogCapture("TOTEM")) {
             ringLog.membershipFormed(new RingId(7, 12), new int[] {7}, new int[0], new int[] {8, 9}, new int[] {9});
             assertEquals(List.of("membership-changed ring=7.c left=8 9", "member-lost nodes=9"), log.takeIds());
