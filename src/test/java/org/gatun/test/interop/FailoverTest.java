@@ -69,7 +69,7 @@ class FailoverTest {
             ring.restore();
             ring.closeFirewall(2, "accept", "meta nfproto ipv4 drop");
             assertExcludedAtOnce(ring, 2, EngineUnderTest::kill);
-            ring.await("the exit in the history, and that of node 1 on node 3", () -> {
+            ring.await("the exit in the journal, and that of node 1 on node 3", () -> {
                 ring.engine(3)
                         .run("corosync-cmapctl", "-s", MemberReport.JOURNAL.requestKey(), "u8", "2")
                         .orThrow();

@@ -179,7 +179,7 @@ public final class Engine implements EngineControl {
         final Runnable wake = environment.waiter()::wake;
         final ReportPublisher journalQuery =
                 new ReportPublisher(MemberReport.JOURNAL, nodeId, statistics, journal::text, wake);
-        journalQuery.track(configuration.keys(), ring.exchangeHistory(journalQuery)::request);
+        journalQuery.track(configuration.keys(), ring.exchangeJournal(journalQuery)::request);
         final RingAgent ringAgent = new RingAgent(transport, ring, deliveries, groups, services.timers(), clients);
         environment.register(ringAgent);
         final List<Agent> housekeeping =

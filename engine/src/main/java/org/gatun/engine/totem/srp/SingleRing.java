@@ -74,7 +74,7 @@ public final class SingleRing implements TransportListener {
     private final ExitNotice.Hasher noticeHasher = new ExitNotice.Hasher();
     private final Frame received = new Frame();
     private final Frame inspected = new Frame();
-    private ReportExchange history;
+    private ReportExchange journal;
     private ReportExchange links;
     private ReportExchange health;
     private DatagramExchange datagrams;
@@ -178,9 +178,9 @@ public final class SingleRing implements TransportListener {
                         ring.counters.tokenHoldCancelRx++;
                         tokenHandler.onHoldCancel(frame, nowNs);
                     }
-                    case ExtensionEnvelope.HISTORY_REQUEST, ExtensionEnvelope.HISTORY_REPLY -> {
-                        if (history != null) {
-                            history.onFrame(frame, nowNs);
+                    case ExtensionEnvelope.JOURNAL_REQUEST, ExtensionEnvelope.JOURNAL_REPLY -> {
+                        if (journal != null) {
+                            journal.onFrame(frame, nowNs);
                         }
                     }
                     case ExtensionEnvelope.LINKS_REQUEST, ExtensionEnvelope.LINKS_REPLY -> {
@@ -356,10 +356,10 @@ public final class SingleRing implements TransportListener {
                 : nowNs;
     }
 
-    /** Makes this node take part in the exchange of membership histories, which it ignores otherwise. */
-    public ReportExchange exchangeHistory(final ReportExchange.Listener listener) {
-        history = new ReportExchange(ring, unicasts, ExtensionEnvelope.HISTORY_REQUEST, Integer.MAX_VALUE, listener);
-        return history;
+    /** Makes this node take part in the exchange of journals, which it ignores otherwise. */
+    public ReportExchange exchangeJournal(final ReportExchange.Listener listener) {
+        journal = new ReportExchange(ring, unicasts, ExtensionEnvelope.JOURNAL_REQUEST, Integer.MAX_VALUE, listener);
+        return journal;
     }
 
     /** Makes this node take part in the exchange of link reports, which it ignores otherwise. */

@@ -28,7 +28,7 @@ class ReportPublisherTest {
     @Test
     void shouldPublishRepliesOnlyForTenSecondsAfterAQuery() {
         receive(2, "unrequested");
-        requestHistory(1);
+        requestJournal(1);
         receive(3, "three");
         assertNull(published(2));
         assertEquals("three", published(3));
@@ -39,21 +39,21 @@ class ReportPublisherTest {
 
     @Test
     void shouldKeepRepliesWhenARequestIsRepeatedButNotForANewQuery() {
-        requestHistory(1);
+        requestJournal(1);
         receive(2, "two");
-        requestHistory(2);
+        requestJournal(2);
         assertEquals("two", published(2));
-        requestHistory(1);
+        requestJournal(1);
         assertNull(published(2));
         assertEquals(3, requests);
     }
 
     @Test
     void shouldKeepAReportUntilItsSenderRepliesAgain() {
-        requestHistory(1);
+        requestJournal(1);
         query.onReport(2, new byte[] {'a'}, 60_000_000_000L);
         query.doWork(System.nanoTime() + 11_000_000_000L);
-        requestHistory(1);
+        requestJournal(1);
         assertEquals("a", published(2));
         query.doWork(System.nanoTime() + 61_000_000_000L);
         assertNull(published(2));
@@ -61,7 +61,7 @@ class ReportPublisherTest {
 
     @Test
     void shouldReplaceBytesThatAreNotPrintableAscii() {
-        requestHistory(1);
+        requestJournal(1);
         receive(2, "a\u00ff\u0000b");
         assertEquals("a??b", published(2));
     }
@@ -70,12 +70,12 @@ class ReportPublisherTest {
     void shouldWakeTheEventLoopOnlyForARequestedReply() {
         receive(2, "unrequested");
         assertEquals(0, wakeUps);
-        requestHistory(1);
+        requestJournal(1);
         receive(2, "two");
         assertEquals(1, wakeUps);
     }
 
-    private void requestHistory(final int attempt) {
+    private void requestJournal(final int attempt) {
         assertEquals(CsError.OK, config.setByClient(MemberReport.JOURNAL.requestKey(), ConfigValue.ofU8(attempt)));
         assertNull(config.get(MemberReport.JOURNAL.requestKey()));
     }

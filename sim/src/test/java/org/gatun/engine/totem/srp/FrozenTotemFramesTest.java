@@ -161,12 +161,12 @@ final class FrozenTotemFramesTest {
     }
 
     private void exchangeReportsAndDatagrams() {
-        cluster.node(2).ring.exchangeHistory(new Application("history"));
+        cluster.node(2).ring.exchangeJournal(new Application("history"));
         cluster.node(2).ring.exchangeLinks(new Application("links"));
         cluster.node(2).ring.exchangeHealth(new Application("health"));
         cluster.loss = hop -> hop.to().id > 2 && envelopeType(hop.bytes()) != ExtensionEnvelope.NONE;
         cluster.node(1).ring.exchangeDatagrams(new Application(""));
-        cluster.node(1).ring.exchangeHistory(new Application("")).request();
+        cluster.node(1).ring.exchangeJournal(new Application("")).request();
         cluster.node(1).ring.exchangeLinks(new Application("")).request();
         cluster.node(1).ring.exchangeHealth(new Application("")).request();
         cluster.run(10);
@@ -175,8 +175,8 @@ final class FrozenTotemFramesTest {
         cluster.node(3).ring.exchangeDatagrams(new Application("")).send(1, text, 4, text, 4, 4);
         cluster.run(10);
         assertEquals(List.of("2 history", "2 links", "2 health", "3 headbody"), received);
-        keepEnvelope("history-request", ExtensionEnvelope.HISTORY_REQUEST);
-        keepEnvelope("history-reply", ExtensionEnvelope.HISTORY_REPLY);
+        keepEnvelope("journal-request", ExtensionEnvelope.JOURNAL_REQUEST);
+        keepEnvelope("journal-reply", ExtensionEnvelope.JOURNAL_REPLY);
         keepEnvelope("links-request", ExtensionEnvelope.LINKS_REQUEST);
         keepEnvelope("links-reply", ExtensionEnvelope.LINKS_REPLY);
         keepEnvelope("health-request", ExtensionEnvelope.HEALTH_REQUEST);

@@ -32,7 +32,7 @@ class ReportExchangeTest {
         cluster.loss = hop -> hop.from() == 3
                 && ExtensionEnvelope.frameType(
                                 new Frame().wrap(MemorySegment.ofArray(hop.bytes()), 0, hop.bytes().length))
-                        == ExtensionEnvelope.HISTORY_REPLY;
+                        == ExtensionEnvelope.JOURNAL_REPLY;
         cluster.form(1, 2, 3);
         cluster.runUntil("one ring", 20_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
         listener = new ReportExchange.Listener() {
@@ -47,8 +47,8 @@ class ReportExchangeTest {
                 received.add(List.of(nodeId, history.length));
             }
         };
-        exchange = cluster.node(1).ring.exchangeHistory(listener);
-        secondExchange = cluster.node(2).ring.exchangeHistory(listener);
+        exchange = cluster.node(1).ring.exchangeJournal(listener);
+        secondExchange = cluster.node(2).ring.exchangeJournal(listener);
     }
 
     @AfterEach
@@ -73,7 +73,7 @@ class ReportExchangeTest {
         final List<Integer> recipients = new ArrayList<>();
         cluster.loss = hop -> hop.bytes().length > ReportExchange.MAX_LENGTH && recipients.add(hop.to().id);
         secondExchange.request();
-        cluster.node(1).inject(envelope(3, ExtensionEnvelope.HISTORY_REQUEST, 0));
+        cluster.node(1).inject(envelope(3, ExtensionEnvelope.JOURNAL_REQUEST, 0));
         cluster.run(200);
         assertEquals(List.of(2, 3), recipients.stream().sorted().toList());
         assertEquals(1, reportsBuilt);
@@ -111,7 +111,7 @@ class ReportExchangeTest {
     }
 
     private void injectReply(final int sender, final int length) {
-        cluster.node(1).inject(envelope(sender, ExtensionEnvelope.HISTORY_REPLY, length));
+        cluster.node(1).inject(envelope(sender, ExtensionEnvelope.JOURNAL_REPLY, length));
     }
 
     private static byte[] envelope(final int sender, final int type, final int length) {

@@ -118,11 +118,11 @@ final class UnicastFlowControlTest implements ReportExchange.Listener {
     @Test
     void shouldLimitReportsAndTheirRequests() {
         form(12);
-        cluster.nodes.forEach(node -> node.ring.exchangeHistory(this));
-        final ReportExchange history = cluster.node(1).ring.exchangeHistory(this);
+        cluster.nodes.forEach(node -> node.ring.exchangeJournal(this));
+        final ReportExchange journal = cluster.node(1).ring.exchangeJournal(this);
         limitPort(1_200_000, 1000);
         for (int i = 0; i < 200; i++) {
-            history.request();
+            journal.request();
             cluster.run(20);
         }
         assertNoGather();
@@ -133,10 +133,10 @@ final class UnicastFlowControlTest implements ReportExchange.Listener {
     @Test
     void shouldSendAReportWhileDatagramsFillTheQueue() {
         form(2);
-        cluster.node(2).ring.exchangeHistory(this);
+        cluster.node(2).ring.exchangeJournal(this);
         limitPort(1_200_000, 1000);
         flood(8192, 500);
-        cluster.node(1).ring.exchangeHistory(this).request();
+        cluster.node(1).ring.exchangeJournal(this).request();
         flood(8192, 500);
         assertEquals(1, reports);
     }

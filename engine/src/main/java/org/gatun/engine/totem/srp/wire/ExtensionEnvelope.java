@@ -23,9 +23,9 @@ public final class ExtensionEnvelope {
     /** Envelope type without a body, by which an isolated node announces itself without disturbing any ring. */
     public static final int BEACON = 4;
     /** Envelope type without a body, which requests the journal of every member. */
-    public static final int HISTORY_REQUEST = 5;
+    public static final int JOURNAL_REQUEST = 5;
     /** Envelope type whose body is the sender's journal, as text. */
-    public static final int HISTORY_REPLY = 6;
+    public static final int JOURNAL_REPLY = 6;
     /** Envelope type whose body holds the additional fields of an {@link OrfToken}. */
     static final int TOKEN = 8;
     /** Envelope type whose body is a segment of a retransmitted mcast. */
