@@ -17,7 +17,6 @@ import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.QuorumRisk;
 import org.gatun.tools.text.Json;
-import org.gatun.tools.text.TerminalText;
 import org.gatun.tools.why.MemberJournals;
 import picocli.CommandLine.Command;
 
@@ -190,7 +189,7 @@ public final class AdviseTool extends AdminTool {
         advice.warnings().forEach(warning -> output().line("Warning:   " + warning));
         if (!unseen.isEmpty()) {
             output().line("No proposal, because the measurement did not cover "
-                    + TerminalText.someOf(unseen.stream().map(engine::label).toList())
+                    + engine.labels(unseen)
                     + ". Measure again when all nodes are in the ring.");
             return;
         }

@@ -13,7 +13,6 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.ipc.api.CsError;
-import org.gatun.tools.text.TerminalText;
 
 /**
  * The health of a cluster as the local engine and the other members' reports show it. {@code gatun status},
@@ -212,8 +211,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
         /** Adds a warning whose text ends with the affected nodes, if there are any. */
         private void warn(final String id, final String text, final List<Integer> nodes) {
             if (!nodes.isEmpty()) {
-                final String names =
-                        TerminalText.someOf(nodes.stream().map(state::label).toList());
+                final String names = state.labels(nodes);
                 problems.add(new Problem(Severity.WARNING, id, text + names, List.copyOf(nodes)));
             }
         }

@@ -14,7 +14,6 @@ import org.gatun.engine.config.model.ConfigSummary.Finding;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.tools.observe.ClusterHealth.Problem;
 import org.gatun.tools.observe.ClusterHealth.Severity;
-import org.gatun.tools.text.TerminalText;
 
 /**
  * Finds refused reloads, files that differ from what their nodes run, and members that differ from each other. Of a C node
@@ -93,7 +92,7 @@ public final class ConfigDrift {
                     // Errors are long, and may differ only in a path.
                     .limit(kind == Finding.REFUSED || kind == Finding.INVALID ? 1 : QUOTED_MAX)
                     .collect(Collectors.joining(" / "));
-            final String text = QuorumRisk.append(format.formatted(labels(nodes), quoted), risk.apply(nodes));
+            final String text = QuorumRisk.append(format.formatted(state.labels(nodes), quoted), risk.apply(nodes));
             problems.add(new Problem(Severity.WARNING, id, text, nodes));
         }
     }
@@ -134,7 +133,7 @@ public final class ConfigDrift {
                 Severity.WARNING,
                 "config-differs",
                 "the configuration differs between "
-                        + groups.stream().map(this::labels).collect(Collectors.joining(" / ")) + " in "
+                        + groups.stream().map(state::labels).collect(Collectors.joining(" / ")) + " in "
                         + String.join(", ", keys) + ". Copy the right corosync.conf to all nodes, and "
                         + QuorumRisk.withReload(state, RELOAD),
                 groups.stream().flatMap(List::stream).sorted().toList())));
@@ -145,9 +144,5 @@ public final class ConfigDrift {
         return nodes.stream()
                 .filter(node -> !value.apply(node).isEmpty())
                 .collect(Collectors.groupingBy(value, LinkedHashMap::new, Collectors.toList()));
-    }
-
-    private String labels(final List<Integer> nodes) {
-        return TerminalText.someOf(nodes.stream().map(state::label).toList());
     }
 }

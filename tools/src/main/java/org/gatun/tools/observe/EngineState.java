@@ -99,6 +99,11 @@ public record EngineState(
         return name.isEmpty() ? "node " + id : name + " (" + id + ')';
     }
 
+    /** Lists the {@link #label labels} of the first few nodes, and counts the rest. */
+    public String labels(final List<Integer> nodeIds) {
+        return TerminalText.someOf(nodeIds.stream().map(this::label).toList());
+    }
+
     /** Returns the local node's votequorum state, or empty with another provider. */
     public Optional<VoteQuorumInfo> localVotes() {
         return Optional.ofNullable(votes.get(localNodeId));

@@ -108,7 +108,7 @@ final class MemberHealth {
                 .toList();
         warn(
                 "member-silent",
-                "no reply from " + labels(silent) + ": down, paused, overloaded or cut off from this node",
+                "no reply from " + state.labels(silent) + ": down, paused, overloaded or cut off from this node",
                 silent);
     }
 
@@ -185,7 +185,7 @@ final class MemberHealth {
 
     /** Returns the start of a sentence about other nodes, or nothing if it is about the local one too. */
     private String elsewhere(final List<Integer> nodes) {
-        return nodes.contains(state.localNodeId()) ? "" : "on " + labels(nodes) + ", ";
+        return nodes.contains(state.localNodeId()) ? "" : "on " + state.labels(nodes) + ", ";
     }
 
     private List<Integer> members(final Predicate<Integer> condition) {
@@ -198,10 +198,6 @@ final class MemberHealth {
 
     private static long number(final String text) {
         return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
-    }
-
-    private String labels(final List<Integer> nodes) {
-        return TerminalText.someOf(nodes.stream().map(state::label).toList());
     }
 
     private void warn(final String id, final String text, final List<Integer> nodes) {

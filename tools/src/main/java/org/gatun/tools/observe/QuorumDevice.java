@@ -15,7 +15,6 @@ import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.tools.observe.ClusterHealth.Problem;
 import org.gatun.tools.observe.ClusterHealth.Severity;
-import org.gatun.tools.text.TerminalText;
 
 /**
  * The quorum device of a snapshot, and its arbiter. Immutable.
@@ -192,8 +191,7 @@ public final class QuorumDevice {
             final List<Integer> nodes,
             final String remedy) {
         if (!nodes.isEmpty()) {
-            final String names =
-                    TerminalText.someOf(nodes.stream().map(state::label).toList());
+            final String names = state.labels(nodes);
             problems.add(new Problem(Severity.WARNING, id, text + names + ". " + remedy, nodes));
         }
     }

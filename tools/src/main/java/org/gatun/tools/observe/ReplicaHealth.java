@@ -115,8 +115,7 @@ record ReplicaHealth(int nodeId, String key, Phase phase, List<Integer> voters, 
             final String format,
             final List<Integer> nodes) {
         final String name = TerminalText.printable(group.substring(HealthReport.REPLICAS.length()));
-        final String labels =
-                TerminalText.someOf(nodes.stream().map(state::label).toList());
+        final String labels = state.labels(nodes);
         return new Problem(
                 severity, id, "replica " + name + ' ' + format.formatted(labels, state.label(nodeId)), nodes);
     }
