@@ -14,6 +14,9 @@ import org.gatun.tools.text.Json;
  * @param text the description, with locations as {@code file:line}
  */
 public record CheckFinding(Level level, String key, String text) {
+    /** The subject of the findings of {@link #ofHost}. */
+    static final String HOST = "this host";
+
     /** The severity of a finding. */
     public enum Level {
         /** The cluster, or part of it, will not work. */
@@ -39,7 +42,7 @@ public record CheckFinding(Level level, String key, String text) {
     /** Returns a warning for each way in which this host differs from its entry; see {@link HostCheck#problems}. */
     static List<CheckFinding> ofHost(final List<NodeEntry> nodes, final int nodeId, final HostResolver host) {
         return HostCheck.problems(nodes, nodeId, false, host).stream()
-                .map(text -> warning("this host", text))
+                .map(text -> warning(HOST, text))
                 .toList();
     }
 

@@ -70,7 +70,12 @@ public final class MigrationCheck {
         final ConfigurationCheck check = ConfigurationCheck.of(List.of(path), engine, names);
         final MigrationCheck migration = new MigrationCheck(host, engine);
         migration.findings.addAll(check.files());
-        if (check.reload().stream().flatMap(List::stream).findAny().isPresent()) {
+        final List<CheckFinding> reload = check.reload().orElse(List.of());
+        // An unchanged file has findings too, if the host lacks an address or the expected votes have been changed.
+        final List<String> ofUnchangedFile = List.of(CheckFinding.HOST, "quorum");
+        if (reload.stream().map(CheckFinding::key).allMatch(ofUnchangedFile::contains)) {
+            reload.forEach(one -> migration.findings.add(CheckFinding.warning(one.key(), one.text())));
+        } else {
             migration.findings.add(CheckFinding.warning(
                     path.toString(),
                     "differs from the running configuration and takes effect on restart: gatun check shows the "

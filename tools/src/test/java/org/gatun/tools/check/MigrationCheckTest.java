@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -110,6 +111,35 @@ class MigrationCheckTest {
         assertFound(migration, "WARNING node 2: is not in the ring");
         assertFound(migration, "ERROR quorum: while this node is down, the others need 2 votes and have 1");
         assertFound(migration, "ERROR pacemaker: does not know the resource state of n2");
+    }
+
+    @Test
+    void shouldNameAMissingAddressInsteadOfBlamingTheUnchangedFile() throws ConfigurationException {
+        final HostResolver bare = new HostResolver() {
+            @Override
+            public String nodeName() {
+                return "n1";
+            }
+
+            @Override
+            public List<InetAddress> interfaceAddresses() {
+                return List.of(InetAddress.getLoopbackAddress());
+            }
+
+            @Override
+            public List<InetAddress> resolve(final String name) {
+                return HOST.resolve(name);
+            }
+
+            @Override
+            public String nameOf(final InetAddress address) {
+                return HOST.nameOf(address);
+            }
+        };
+        final Optional<EngineState> engine = Optional.of(running(1, 2, 3));
+        final MigrationCheck unchanged = MigrationCheck.of(file, engine, bare, host(""));
+        assertFound(unchanged, "WARNING this host: no interface has 10.0.0.1");
+        assertFalse(unchanged.findings().toString().contains("differs from the running"));
     }
 
     @Test
