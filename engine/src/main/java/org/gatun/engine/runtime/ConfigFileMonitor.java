@@ -1,6 +1,7 @@
 package org.gatun.engine.runtime;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,6 +42,9 @@ final class ConfigFileMonitor {
     static final int OVERDUE_POLLS = 60;
     /** The polls between two comparisons while an error is reported. */
     static final int RETRY_POLLS = 3;
+
+    /** Listing the host's addresses takes real-time CPU and heap, so one poll is skipped for each of this many. */
+    private static final int ADDRESSES_PER_POLL = 16;
 
     private static final int NAMES_MAX = 5;
     /** A file that was copied here by mistake must not exhaust the heap. The largest cluster needs a tenth of this. */
@@ -140,6 +144,8 @@ final class ConfigFileMonitor {
         private final Map<Finding, String> found = new EnumMap<>(Finding.class);
         private Path keyFile;
         private List<Object> lastStamp = List.of();
+        private List<InetAddress> addresses = List.of();
+        private int pollsSinceListing;
         private int pollsLeft;
         private boolean hasFailed;
         /** The file's keys if they change nodes or votes, otherwise {@code null}. */
@@ -152,12 +158,16 @@ final class ConfigFileMonitor {
         }
 
         private Map<Finding, String> check(final EffectiveConfig running, final int[] members) {
+            if (pollsSinceListing++ >= addresses.size() / ADDRESSES_PER_POLL) {
+                pollsSinceListing = 0;
+                addresses = host.interfaceAddresses();
+            }
             boolean hasChanged = false;
             try {
                 final List<Path> files = new ArrayList<>(ConfigFile.accessFilesOf(path));
                 files.add(path);
-                final List<Object> stamp = new ArrayList<>(
-                        List.of(running.keys(), host.nodeName(), host.interfaceAddresses(), stamp(HOSTS)));
+                final List<Object> stamp =
+                        new ArrayList<>(List.of(running.keys(), host.nodeName(), addresses, stamp(HOSTS)));
                 files.forEach(file -> stamp.add(stamp(file)));
                 stamp.add(keyFile == null ? "" : stamp(keyFile));
                 hasChanged = !stamp.equals(lastStamp);

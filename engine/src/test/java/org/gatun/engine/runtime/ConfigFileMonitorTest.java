@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -34,6 +35,7 @@ class ConfigFileMonitorTest {
     private List<InetAddress> peer = List.of(PEER);
     private String hostName = "n1";
     private int lookups;
+    private int listings;
     private Path path;
     private Path key;
     private EffectiveConfig running;
@@ -49,6 +51,7 @@ class ConfigFileMonitorTest {
 
         @Override
         public List<InetAddress> interfaceAddresses() {
+            listings++;
             return assigned;
         }
 
@@ -159,6 +162,17 @@ class ConfigFileMonitorTest {
         hostName = "n2";
         assertEquals(
                 Map.of(Finding.HOST, "at a restart, the host name n2 and its addresses would match node 2"), poll(1));
+    }
+
+    @Test
+    void shouldListManyAddressesLessOften() {
+        assigned = Collections.nCopies(160, OWN);
+        poll(1);
+        listings = 0;
+        poll(22);
+        assertEquals(2, listings);
+        assigned = List.of(OTHER);
+        assertTrue(poll(11).containsKey(Finding.HOST));
     }
 
     @Test
