@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -60,7 +61,7 @@ public final class JournalFile {
     /** Reads the file. One that does not exist has an empty journal and no problem. */
     public Content read() {
         final String all;
-        try (InputStream in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
+        try (InputStream in = Files.newInputStream(checkedPath(), LinkOption.NOFOLLOW_LINKS)) {
             all = new String(in.readNBytes(FILE_BYTES), StandardCharsets.US_ASCII);
         } catch (final IOException e) {
             return new Content(Journal.parse(""), e instanceof NoSuchFileException ? "" : FileErrorFormatter.reason(e));
@@ -125,7 +126,16 @@ public final class JournalFile {
     }
 
     private FileChannel open() throws IOException {
-        return FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+        return FileChannel.open(
+                checkedPath(), StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** Opening a pipe would block forever, and writing to a device would damage it. */
+    private Path checkedPath() throws IOException {
+        if (Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path)) {
+            throw new FileSystemException(path.toString(), null, "Not a regular file");
+        }
+        return path;
     }
 
     private static void put(final FileChannel channel, final long offset, final Line line) throws IOException {

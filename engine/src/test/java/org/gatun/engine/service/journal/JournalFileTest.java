@@ -1,6 +1,7 @@
 package org.gatun.engine.service.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -12,6 +13,7 @@ import java.util.List;
 import org.gatun.engine.service.journal.JournalEntry.Kind;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class JournalFileTest {
@@ -85,6 +87,16 @@ class JournalFileTest {
         assertEquals("[start; at 1]", read());
         file.write("start; at 2", NOW);
         assertEquals(36 * 1024, Files.size(file.path()));
+    }
+
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldNotOpenAPipe() throws IOException, InterruptedException {
+        Files.delete(file.path());
+        final Process mkfifo = new ProcessBuilder("mkfifo", file.path().toString()).start();
+        assertEquals(0, mkfifo.waitFor());
+        assertEquals("[]Not a regular file", read());
+        assertThrows(IOException.class, () -> file.write("start; at 2", NOW));
     }
 
     @Test
