@@ -152,7 +152,8 @@ public final class QuorumDevice {
                     "arbiter-unreachable",
                     arbiter + " is not connected to ",
                     local,
-                    "Check corosync-qnetd on the arbiter, and the network path to it");
+                    "Check corosync-qnetd on the arbiter, and the network path to it"
+                            + (statusField("State").isEmpty() ? ", and whether corosync-qdevice hangs here" : ""));
         }
         warn(
                 problems,

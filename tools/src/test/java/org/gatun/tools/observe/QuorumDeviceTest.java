@@ -64,6 +64,7 @@ class QuorumDeviceTest {
         RAV | State: Connect failed | arbiter-unreachable                    | judge:5403 is not connected to node 1. Check
         RAV | State: Connecting     | arbiter-unreachable                    | voting; arbiter judge:5403, NOT CONNECTED
         RAV | ''                    | arbiter-unreachable                    | NOT CONNECTED
+        RAV | ''                    | arbiter-unreachable                    | whether corosync-qdevice hangs
         RA  | State: Connect failed | arbiter-unreachable qdevice-not-voting | Stop no node
         RA  |                       | qdevice-not-voting                     | whether the arbiter judge:5403
         R   | ''                    | qdevice-not-voting                     | systemctl restart corosync-qdevice
