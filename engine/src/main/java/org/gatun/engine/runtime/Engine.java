@@ -117,7 +117,7 @@ public final class Engine implements EngineControl {
         final DutyCycleTracker cycles = new DutyCycleTracker(ringCounters);
         journal = new JournalRecorder(
                 transport.knetLinks(),
-                ringCounters,
+                ringCounters.stalls,
                 this::ringParameters,
                 environment::nanoTime,
                 System::currentTimeMillis);

@@ -8,6 +8,7 @@ import static org.gatun.engine.service.journal.JournalField.EXITED;
 import static org.gatun.engine.service.journal.JournalField.FAILED_TO_RECEIVE;
 import static org.gatun.engine.service.journal.JournalField.GAP;
 import static org.gatun.engine.service.journal.JournalField.JOINED;
+import static org.gatun.engine.service.journal.JournalField.LAGGING;
 import static org.gatun.engine.service.journal.JournalField.MEMBERS;
 import static org.gatun.engine.service.journal.JournalField.MISSING;
 import static org.gatun.engine.service.journal.JournalField.MISSING_LINKS;
@@ -48,7 +49,7 @@ import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.membership.ReportExchange;
 import org.gatun.engine.totem.srp.state.GatherReason;
-import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.StallTracker;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.worker.Agent;
 
@@ -74,7 +75,7 @@ public final class JournalRecorder implements Agent {
             Map<Integer, String> names, List<JournalEntry> entries, boolean isLoaded, JournalEntry state) {}
 
     private final KnetLinkStatusSource links;
-    private final RingCounters counters;
+    private final StallTracker stalls;
     private final Supplier<TotemParameters> parameters;
     private final LongSupplier clockNs;
     private final LongSupplier wallClockMs;
@@ -104,7 +105,8 @@ public final class JournalRecorder implements Agent {
     private boolean isGathering;
     private boolean isStalled;
     private long gatherNs;
-    private long lastTokenNs;
+    private long progressNs;
+    private int lagging;
     private long workNs;
     private long checkedStallNs;
     private long pauseMs;
@@ -120,12 +122,12 @@ public final class JournalRecorder implements Agent {
      */
     public JournalRecorder(
             final KnetLinkStatusSource links,
-            final RingCounters counters,
+            final StallTracker stalls,
             final Supplier<TotemParameters> parameters,
             final LongSupplier clockNs,
             final LongSupplier wallClockMs) {
         this.links = links;
-        this.counters = counters;
+        this.stalls = stalls;
         this.parameters = parameters;
         this.clockNs = clockNs;
         this.wallClockMs = wallClockMs;
@@ -251,10 +253,10 @@ public final class JournalRecorder implements Agent {
         if (change == null) {
             checkProgress(nowNs);
             gatherNs = nowNs;
-            lastTokenNs = members.isEmpty() ? nowNs : counters.lastTokenRxNs;
+            progressNs = members.isEmpty() ? nowNs : stalls.progressNs();
             final int timeoutMs = parameters.get().tokenLossMs();
             // A pause is no cause if the ring has worked since. A token that was queued meanwhile does not show that.
-            pauseMs = lastTokenNs - pauseEndNs < stallNs() ? pauseMs : 0;
+            pauseMs = progressNs - pauseEndNs < stallNs() ? pauseMs : 0;
             findDownLinks();
             change = new JournalEntry(Kind.FORMED)
                     .with(BEFORE, settled.text(RING))
@@ -319,7 +321,7 @@ public final class JournalRecorder implements Agent {
                 change = change.with(how, nodes);
             }
             final ExitReason reason = exitReasons.remove(nodeId);
-            if (reason != null && lastTokenNs - reason.atNs < REASON_NS) {
+            if (reason != null && progressNs - reason.atNs < REASON_NS) {
                 buffer.add(entry(Kind.PEER_EXIT).with(NODE, List.of(nodeId)).with(TEXT, reason.text));
             }
         }
@@ -345,7 +347,8 @@ public final class JournalRecorder implements Agent {
             isStalled = false;
             pauseMs = 0;
             downLinks = "";
-            counters.recentGapNs = 0;
+            stalls.takeLongestNs();
+            lagging = 0;
             settle(formed);
         }
     }
@@ -380,17 +383,21 @@ public final class JournalRecorder implements Agent {
         final long limitNs = Math.max(checkedStallNs, stallNs());
         checkedStallNs = stallNs();
         isStalled = nowNs - stopNs() > limitNs;
-        final long gapNs = counters.recentGapNs;
-        counters.recentGapNs = 0;
+        final int wasLagging = lagging;
+        if (change == null) {
+            lagging = isStalled ? stalls.laggingMember(nowNs) : 0;
+        }
+        final long gapNs = stalls.takeLongestNs();
         if (change == null && gapNs > limitNs) {
-            final long agoNs = nowNs - counters.recentGapEndNs;
+            final long agoNs = nowNs - stalls.longestEndNs();
             add(entry(Kind.STALL)
                     .with(AT, wallClockMs.getAsLong() - agoNs / NANOS_PER_MS)
                     .with(STOPPED, gapNs / NANOS_PER_MS)
+                    .with(LAGGING, listUnlessZero(stalls.longestLaggingMember()))
                     .with(PAUSE, nowNs - pauseEndNs < agoNs + gapNs ? Math.min(pauseMs, gapNs / NANOS_PER_MS) : 0)
                     .with(DOWN_LINKS, downLinks));
             downLinks = "";
-        } else if (isStalled && change == null && findDownLinks() || isStalled != wasStalled) {
+        } else if (isStalled && change == null && findDownLinks() || isStalled != wasStalled || lagging != wasLagging) {
             publish();
         }
     }
@@ -402,7 +409,7 @@ public final class JournalRecorder implements Agent {
         return !downLinks.equals(before);
     }
 
-    /** Returns the time without a token that counts as a stall. An idle ring holds its token for less. */
+    /** Returns the time without progress that counts as a stall. An idle ring holds its token for less. */
     private long stallNs() {
         final TotemParameters timers = parameters.get();
         return NANOS_PER_MS * Math.max(3L * timers.hold() / 2, Math.min(timers.token() / 2, SECOND_MS));
@@ -411,9 +418,9 @@ public final class JournalRecorder implements Agent {
     /** Returns when the ring last worked. Before an announced change, its token may merely have been idle. */
     private long stopNs() {
         if (change == null) {
-            return counters.lastTokenRxNs;
+            return stalls.progressNs();
         }
-        return change.has(MISSING) || gatherNs - lastTokenNs > stallNs() ? lastTokenNs : gatherNs;
+        return change.has(MISSING) || gatherNs - progressNs > stallNs() ? progressNs : gatherNs;
     }
 
     private JournalEntry state() {
@@ -424,6 +431,7 @@ public final class JournalRecorder implements Agent {
     /** Adds the length and the symptoms of the present interruption. */
     private JournalEntry interrupted(final JournalEntry entry) {
         return entry.with(STOPPED, (clockNs.getAsLong() - stopNs()) / NANOS_PER_MS)
+                .with(LAGGING, listUnlessZero(lagging))
                 .with(PAUSE, change != null || pauseEndNs - stopNs() > 0 ? pauseMs : 0)
                 .with(DOWN_LINKS, downLinks);
     }
@@ -440,6 +448,10 @@ public final class JournalRecorder implements Agent {
 
     private static List<Integer> list(final int[] nodes) {
         return Arrays.stream(nodes).boxed().toList();
+    }
+
+    private static List<Integer> listUnlessZero(final int nodeId) {
+        return nodeId == 0 ? List.of() : List.of(nodeId);
     }
 
     private void add(final JournalEntry entry) {

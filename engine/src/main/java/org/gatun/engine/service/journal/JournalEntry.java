@@ -27,7 +27,7 @@ public final class JournalEntry {
         FORMED,
         /** The votes changed within a ring. The text says how. */
         VOTES,
-        /** The token returned after a long time, without a new ring. */
+        /** Delivery resumed after a long time, without a new ring. */
         STALL,
         /** The configuration was reloaded. The text has its version, if any. */
         RELOAD,

@@ -23,7 +23,7 @@ public enum JournalField {
     EXITED(Type.NODES),
     /** The nodes that left without either. */
     MISSING(Type.NODES),
-    /** How long service had been stopped: since the last token, or since the start of an announced change. */
+    /** How long service had been stopped: since the last progress, or since the start of an announced change. */
     STOPPED(Type.NUMBER),
     /** The token timeout, if it expired. */
     TOKEN(Type.NUMBER),
@@ -31,6 +31,8 @@ public enum JournalField {
     PAUSE(Type.NUMBER),
     /** 1 if this node failed to receive messages that the others received. */
     FAILED_TO_RECEIVE(Type.NUMBER),
+    /** The member that lacked a message while the token kept rotating. */
+    LAGGING(Type.NODES),
     /** Pairs of running nodes that could not reach each other, such as {@code 1-3 2-4}. */
     MISSING_LINKS(Type.TEXT),
     /** This node's links that were down, such as {@code link 0 to nodes 2 3}. */

@@ -34,7 +34,7 @@ import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.membership.ReportExchange;
 import org.gatun.engine.totem.srp.state.GatherReason;
-import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.StallTracker;
 import org.gatun.engine.worker.WorkerThread;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,7 +58,7 @@ class JournalRecorderTest {
     @TempDir
     private Path directory;
 
-    private RingCounters counters;
+    private StallTracker stalls;
     private JournalRecorder recorder;
     private volatile long nowMs = 1000;
     private long stepMs;
@@ -67,8 +67,8 @@ class JournalRecorderTest {
 
     @BeforeEach
     void start() {
-        counters = new RingCounters();
-        recorder = new JournalRecorder(null, counters, () -> parameters, this::nowNs, () -> nowMs + stepMs);
+        stalls = new StallTracker();
+        recorder = new JournalRecorder(null, stalls, () -> parameters, this::nowNs, () -> nowMs + stepMs);
         members = NONE;
         form(1, 2, 3);
     }
@@ -100,7 +100,7 @@ class JournalRecorderTest {
         for (long left = ms; left > 0; left -= 500) {
             nowMs += Math.min(left, 500);
             if (hasToken) {
-                counters.tokenReceived(nowNs(), 0);
+                stalls.onToken(nowNs(), 0);
             }
             recorder.doWork(nowNs());
         }
@@ -114,7 +114,7 @@ class JournalRecorderTest {
 
     private void install(final int... nodes) {
         recorder.onGather(GatherReason.JOIN_IN_OPERATIONAL);
-        counters.tokenReceived(nowNs(), 0);
+        stalls.onToken(nowNs(), 0);
         ring = new RingId(1, ring.sequence() + 1);
         recorder.onRingFormed(ring, nodes, without(nodes, members), without(members, nodes), without(members, nodes));
         members = nodes;
@@ -190,6 +190,29 @@ class JournalRecorderTest {
                 entries(Kind.STALL).toString());
         form(1, 2);
         assertFalse(entries(Kind.FORMED).getLast().has(PAUSE));
+    }
+
+    private void lag(final long ms, final int member) {
+        for (long left = ms; left > 0; left -= 100) {
+            pass(100, false);
+            stalls.onToken(nowNs(), member);
+        }
+    }
+
+    @Test
+    void shouldRecordStallWhileTokenRotatesAndBlameMemberOnlyThen() {
+        lag(3000, 2);
+        assertTrue(recorder.text().endsWith("stopped 3000; lagging 2"), recorder::text);
+        pass(100, true);
+        pass(2000, false);
+        lag(100, 2);
+        pass(100, true);
+        assertEquals(
+                "[stall; at 4100; ring 1.1; stopped 3100; lagging 2, stall; at 6300; ring 1.1; stopped 2200]",
+                entries(Kind.STALL).toString());
+        lag(7000, 3);
+        form(1, 2);
+        assertTrue(recorder.text().contains("missing 3; stopped 7000; lagging 3;"), recorder::text);
     }
 
     @Test

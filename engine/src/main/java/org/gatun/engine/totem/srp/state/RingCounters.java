@@ -46,16 +46,14 @@ public final class RingCounters {
     public int continuousGather;
     /** Clock value of the last token received, in nanoseconds; 0 before the first. */
     public long lastTokenRxNs;
-    /** The longest time between two tokens since the journal last reset this field, in nanoseconds. */
-    public long recentGapNs;
-    /** Clock value of the token that ended {@link #recentGapNs}. */
-    public long recentGapEndNs;
     /** Histogram of token rotation times, including intervals that span a membership change. */
     public final LatencyHistogram tokenRotations = new LatencyHistogram();
     /** The ring's only estimate of the rotation time, which excludes token holds. */
     public final RoundTripEstimator rotationTime = new RoundTripEstimator();
     /** The survived gaps between tokens, which {@link #clear} keeps. */
     public final TokenGaps tokenGaps = new TokenGaps();
+    /** The stalls for the journal, which {@link #clear} keeps. */
+    public final StallTracker stalls = new StallTracker();
 
     private final long[] rxNs = new long[TOKENS];
     private final long[] workloadNs = new long[TOKENS];
@@ -72,10 +70,6 @@ public final class RingCounters {
         backlogs[latest] = backlog;
         if (lastTokenRxNs != 0) {
             tokenRotations.add(nowNs - lastTokenRxNs);
-        }
-        if (lastTokenRxNs != 0 && nowNs - lastTokenRxNs > recentGapNs) {
-            recentGapNs = nowNs - lastTokenRxNs;
-            recentGapEndNs = nowNs;
         }
         lastTokenRxNs = nowNs;
         recorded = Math.min(recorded + 1, TOKENS);

@@ -57,6 +57,7 @@ public final class ProgressTracker {
         visitNs = nowNs;
         laggingMember = token.aru == lastAru ? token.aruAddr : 0;
         lastAru = token.aru;
+        ring.counters.stalls.onToken(nowNs, ring.state() == RingState.OPERATIONAL ? laggingMember : 0);
         if (ring.state() != RingState.OPERATIONAL || !sender.isSynchronised()) {
             size = 0;
             return;
