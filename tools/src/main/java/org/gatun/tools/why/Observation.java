@@ -6,6 +6,7 @@ import static org.gatun.engine.service.journal.JournalField.DEVICE;
 import static org.gatun.engine.service.journal.JournalField.EXPECTED;
 import static org.gatun.engine.service.journal.JournalField.GAP;
 import static org.gatun.engine.service.journal.JournalField.JOINED;
+import static org.gatun.engine.service.journal.JournalField.LAGGING;
 import static org.gatun.engine.service.journal.JournalField.MEMBERS;
 import static org.gatun.engine.service.journal.JournalField.MISSING;
 import static org.gatun.engine.service.journal.JournalField.NEEDED;
@@ -146,6 +147,18 @@ final class Observation {
         return nodes;
     }
 
+    /** Returns a new list of the members of this entry's ring if that is known to have had quorum, or else an empty one. */
+    List<Integer> quorateMembers() {
+        String quorum = "";
+        for (Observation one = previous; one != null && one.ring.equals(ring); one = one.previous) {
+            quorum = quorum.isEmpty() ? one.entry.text(QUORUM) : quorum;
+            if (one.is(Kind.FORMED) && quorum.equals("yes")) {
+                return one.entry.nodes(MEMBERS);
+            }
+        }
+        return new ArrayList<>();
+    }
+
     /** Returns whether the entry proves service: a synchronised ring, with quorum if there is a provider. */
     boolean serves() {
         return entry.has(QUORUM) && !entry.denies(QUORUM);
@@ -164,6 +177,10 @@ final class Observation {
     String downtime() {
         final Observation end = recovery();
         final String time = duration(stoppedMs() + end.msSince(this));
+        if (serves() && !survivors().containsAll(entry.nodes(LAGGING))) {
+            // While another member lacks a message, this side delivers for as long as flow control allows.
+            return "at most " + time;
+        }
         return end.serves() ? time : end.is(Kind.NOW) ? time + " so far" : "at least " + time;
     }
 

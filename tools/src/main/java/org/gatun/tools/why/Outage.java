@@ -7,6 +7,7 @@ import static org.gatun.engine.service.journal.JournalField.EXITED;
 import static org.gatun.engine.service.journal.JournalField.EXPECTED;
 import static org.gatun.engine.service.journal.JournalField.FAILED_TO_RECEIVE;
 import static org.gatun.engine.service.journal.JournalField.JOINED;
+import static org.gatun.engine.service.journal.JournalField.LAGGING;
 import static org.gatun.engine.service.journal.JournalField.MEMBERS;
 import static org.gatun.engine.service.journal.JournalField.MISSING;
 import static org.gatun.engine.service.journal.JournalField.MISSING_LINKS;
@@ -40,6 +41,8 @@ import org.gatun.engine.service.journal.JournalEntry.Kind;
  * journal reports how the ring ended for it. Of the others, only what those members saw is stated. Not thread-safe.
  */
 final class Outage {
+    private static final String NOT_RECEIVED = "failed to receive messages";
+
     private final List<Observation> reports;
     private final HostNames names;
     /** The reports of new rings, grouped by their outcome. The side that fared best is first. */
@@ -82,9 +85,15 @@ final class Outage {
         };
     }
 
-    /** Returns whether all nodes that left are in the new ring again. */
+    /**
+     * Returns whether this node may have been excluded without noticing: all nodes that left are in its new ring again. A
+     * majority that was waiting for one of them has had the token throughout.
+     */
     private static boolean isReunited(final Observation one) {
-        return !one.entry.left().isEmpty() && one.entry.nodes(MEMBERS).containsAll(one.entry.left());
+        final List<Integer> left = one.entry.left();
+        return !left.isEmpty()
+                && one.entry.nodes(MEMBERS).containsAll(left)
+                && !(one.entry.has(LAGGING) && one.survivors().size() > left.size());
     }
 
     private List<Observation> select(final Predicate<Observation> test) {
@@ -94,7 +103,12 @@ final class Outage {
     /** Returns the report that dates the outage. */
     Observation first() {
         return sides.isEmpty()
-                ? Collections.min(reports, Comparator.comparing(one -> !one.entry.has(STOPPED)))
+                ? Collections.min(
+                        reports,
+                        Comparator.comparing((final Observation one) -> !one.entry.has(STOPPED))
+                                .thenComparing(one -> !one.recovery().serves())
+                                .thenComparingLong(one ->
+                                        one.recovery().serves() ? one.recovery().orderMs : -one.recovery().orderMs))
                 : sides.getFirst().getFirst();
     }
 
@@ -120,10 +134,13 @@ final class Outage {
             final List<Integer> stalled = Timeline.nodes(select(one -> one.entry.has(STOPPED)));
             final boolean hasRing =
                     first.previous != null && first.previous.is(Kind.FORMED) && !first.previous.entry.has(QUORUM);
-            return (hasRing ? "synchronisation did not finish on " : "the token stopped reaching ") + names.of(stalled)
+            involved.addAll(lagging(reports));
+            return (hasRing
+                            ? "synchronisation did not finish on " + names.of(stalled)
+                            : lagClause(reports, names).orElse("the token stopped reaching " + names.of(stalled)))
                     + "; no new ring "
                     + (first.is(Kind.NOW) ? "has decided on quorum yet" : "decided on quorum there")
-                    + "; service stopped for " + first.downtime();
+                    + "; service stopped for " + first.downtime() + onLagging(reports, names);
         }
         final List<String> clauses = new ArrayList<>();
         Timeline.group(reports, Outage::exit)
@@ -134,8 +151,34 @@ final class Outage {
             details.add("The time is that of the last sign of life on disk.");
         }
         final boolean isBack = !first.is(Kind.PEER_EXIT) && first.next != null;
+        final List<Integer> others = first.quorateMembers();
+        final boolean hadQuorum =
+                others.removeAll(reports.stream().map(Outage::subject).toList());
+        if (!others.isEmpty()) {
+            details.add("No journal shows whether " + names.of(others) + " kept quorum.");
+        }
         return HostNames.and(clauses)
-                + (isBack ? "; service stopped for " + first.downtime() + " on " + names.of(first.node) : "");
+                + (hadQuorum && others.isEmpty() ? "; no member was left to keep quorum" : "")
+                + (isBack ? downtime(select(one -> one.next != null), true) : "");
+    }
+
+    /** Returns how long service stopped for the side that fared best, and for the worst of the losers if that differs. */
+    private String downtime(final List<Observation> losers, final boolean namesBest) {
+        final Observation first = first();
+        final Set<Integer> best = first.survivors();
+        final List<Observation> later = new ArrayList<>();
+        for (final Observation one : losers) {
+            if (one == first || !first.serves() && one.recovery().ring.equals(first.recovery().ring)) {
+                best.addAll(one.survivors());
+            } else {
+                later.add(one);
+            }
+        }
+        return "; service stopped for " + first.downtime() + (namesBest ? " on " + names.of(best) : "")
+                + later.stream()
+                        .max(Comparator.comparingLong(one -> one.recovery().orderMs))
+                        .map(one -> ", and for " + one.downtime() + " on " + names.of(one.survivors()))
+                        .orElse("");
     }
 
     private static int subject(final Observation one) {
@@ -161,7 +204,11 @@ final class Outage {
         }
         if (lost != null) {
             final boolean allRan = lost.stream().allMatch(this::keptRunning);
-            clauses.add("contact was lost with " + names.of(lost)
+            // If each node was left alone without quorum, none of them is the one that was lost.
+            final List<Integer> alone = Timeline.nodes(
+                    select(one -> one.entry.denies(QUORUM) && one.survivors().size() == 1));
+            final boolean isMutual = alone.contains(first.node) && alone.containsAll(lost) && clauses.isEmpty();
+            clauses.add("contact was lost " + (isMutual ? "between " + names.of(alone) : "with " + names.of(lost))
                     + (allRan
                             ? ", which kept running"
                             : clauses.isEmpty() ? " (host, engine or network failure)" : ""));
@@ -172,6 +219,9 @@ final class Outage {
                 details.add("No journal shows whether " + names.of(unknown) + " had quorum.");
             }
         } else if (first.entry.left().isEmpty()) {
+            if (clauses.isEmpty()) {
+                lagClause(reports, names).ifPresent(clauses::add);
+            }
             if (reports.stream().anyMatch(one -> one.entry.has(TOKEN))) {
                 clauses.add("the token was lost");
             }
@@ -208,7 +258,8 @@ final class Outage {
         } else if (hasExited) {
             return "exited without leaving (engine crashed or killed)";
         }
-        return exit.map(Outage::exit).orElse(own.isEmpty() ? "" : ownFault(own.getFirst()));
+        final String fault = own.isEmpty() ? "" : ownFault(own.getFirst());
+        return exit.map(Outage::exit).orElse(fault.isEmpty() && lagging(reports).contains(node) ? NOT_RECEIVED : fault);
     }
 
     private String outcome() {
@@ -224,7 +275,10 @@ final class Outage {
                 quorum.computeIfAbsent(
                                 wasExcluded && one.entry.has(EXPECTED)
                                         ? "had quorum when they met again"
-                                        : one.quorumChange(),
+                                        : one.quorumChange()
+                                                + (one.entry.denies(QUORUM) && one.entry.denies(DEVICE)
+                                                        ? " (no vote from the quorum device)"
+                                                        : ""),
                                 _ -> new ArrayList<>())
                         .addAll(wasExcluded ? one.entry.nodes(MEMBERS) : nodes);
             }
@@ -246,21 +300,31 @@ final class Outage {
         if (first.entry.denies(WAS) && !first.serves()) {
             return who + "; service was already stopped";
         }
-        // The worst side bounds the others.
-        final Optional<Observation> worst = losers.stream()
-                .filter(one -> one != first)
-                .max(Comparator.comparingLong(one -> one.recovery().orderMs))
-                .filter(one -> first.serves() || !one.recovery().ring.equals(first.recovery().ring));
-        return who + "; service stopped for " + first.downtime()
-                + (first.serves() || !first.entry.has(MISSING) ? "" : " on " + names.of(first.survivors()))
-                + worst.map(one -> ", and for " + one.downtime() + " on " + names.of(one.survivors()))
-                        .orElse("");
+        return who + downtime(losers, !first.serves() && first.entry.has(MISSING));
     }
 
     private static String ownFault(final Observation one) {
         return one.entry.has(PAUSE)
                 ? "paused for " + Observation.duration(one.entry.number(PAUSE))
-                : one.entry.has(FAILED_TO_RECEIVE) ? "failed to receive messages that the other nodes received" : "";
+                : one.entry.has(FAILED_TO_RECEIVE) ? NOT_RECEIVED + " that the other nodes received" : "";
+    }
+
+    /** Returns the members that lacked a message while the token kept rotating. */
+    static List<Integer> lagging(final List<Observation> reports) {
+        return reports.stream()
+                .flatMap(one -> one.entry.nodes(LAGGING).stream())
+                .toList();
+    }
+
+    /** Returns a clause about the {@link #lagging} members, if there are any. */
+    static Optional<String> lagClause(final List<Observation> reports, final HostNames names) {
+        final List<Integer> nodes = lagging(reports);
+        return nodes.isEmpty() ? Optional.empty() : Optional.of(names.of(nodes) + ' ' + NOT_RECEIVED);
+    }
+
+    /** Returns text such as {@code " on beta"} if service is known to have stopped only on {@link #lagging} members. */
+    static String onLagging(final List<Observation> reports, final HostNames names) {
+        return lagging(reports).isEmpty() ? "" : " on " + names.of(lagging(reports));
     }
 
     /** Returns a clause for each fault that nodes have found in themselves. */

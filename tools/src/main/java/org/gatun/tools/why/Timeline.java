@@ -267,9 +267,11 @@ public final class Timeline {
             case STALL -> {
                 details.addAll(Outage.symptoms(reports, then));
                 final List<String> faults = Outage.ownFaults(reports, then);
-                yield (faults.isEmpty() ? "the token was late on " + who : HostNames.and(faults))
+                yield (faults.isEmpty()
+                                ? Outage.lagClause(reports, then).orElse("the token was late on " + who)
+                                : HostNames.and(faults))
                         + "; members and quorum did not change; service stopped for "
-                        + Observation.duration(first.stoppedMs());
+                        + Observation.duration(first.stoppedMs()) + Outage.onLagging(reports, then);
             }
             case RELOAD -> who + " reloaded the configuration" + (text.isEmpty() ? "" : " (" + text + ')');
             case REFUSAL -> who + " refused a reload: " + text;
@@ -278,7 +280,9 @@ public final class Timeline {
             default -> "";
         };
         if (!sentence.isEmpty() && !Outage.endsRing(first)) {
-            add(first, event(first, nodes(reports), sentence, details));
+            final List<Integer> involved = new ArrayList<>(nodes(reports));
+            involved.addAll(Outage.lagging(reports));
+            add(first, event(first, involved, sentence, details));
         }
     }
 

@@ -178,6 +178,55 @@ final class TimelineTest {
     }
 
     @Test
+    void shouldNameMemberThatReceivedNoMessages() {
+        record(
+                1,
+                "stall; at 13000; ring 1.8; stopped 3000; lagging 2",
+                MERGED + "; before 1.8; joined 2; missing 2; stopped 12000; lagging 2",
+                "now; at 55000; ring 1.10; stopped 5000; lagging 3");
+        assertEvents(
+                "10 beta failed to receive messages; members and quorum did not change; service stopped for 3.0 s on beta.",
+                "28 beta failed to receive messages; alpha and gamma kept quorum; service stopped for at most 12.0 s.",
+                "40 beta joined.",
+                "50 gamma failed to receive messages; no new ring has decided on quorum yet; service stopped for 5.0 s so far on gamma.");
+    }
+
+    @Test
+    void shouldTellDeadSwitchAsOutageOfAll() {
+        record(3, ALONE, MERGED + "; before 3.c; joined 1 2");
+        record(1, ALONE + "; ring 1.c; members 1; missing 2 3", MERGED + "; before 1.c; joined 2 3");
+        record(2, ALONE + "; ring 2.c; members 2; missing 1 3", MERGED + "; before 2.c; joined 1 3");
+        assertEquals(
+                "contact was lost between alpha, beta and gamma, which kept running; alpha, beta and gamma lost quorum; service stopped for 30.0 s on alpha, beta and gamma.",
+                timeline().events().get(1).text());
+    }
+
+    @Test
+    void shouldMeasurePowerLossUntilFirstQuorum() {
+        final String crash = "crash; at 10000; ring 1.8 | start; at 20000";
+        record(3, crash, MERGED + "; joined 1 2 3");
+        assertTrue(
+                timeline().events().get(1).details().contains("No journal shows whether alpha and beta kept quorum."));
+        for (final int node : List.of(1, 2)) {
+            record(
+                    node,
+                    crash,
+                    "formed; at 25000; ring 1.c; members 1 2; joined 1 2; quorum yes",
+                    MERGED + "; before 1.c; joined 3");
+        }
+        assertEquals(
+                "alpha, beta and gamma stopped without a recorded exit (crash, kill or reset); no member was left to keep quorum; service stopped for 15.0 s on alpha and beta, and for 30.0 s on gamma.",
+                timeline().events().get(1).text());
+    }
+
+    @Test
+    void shouldMentionMissingVoteOfDevice() {
+        record(3, ALONE + "; device no");
+        assertTrue(
+                timeline().events().getLast().text().contains("gamma lost quorum (no vote from the quorum device);"));
+    }
+
+    @Test
     void shouldNotBlameTokenForUnfinishedSynchronisation() {
         record(
                 1,
