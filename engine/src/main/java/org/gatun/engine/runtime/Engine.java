@@ -16,6 +16,7 @@ import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.Loggers;
 import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
+import org.gatun.engine.runtime.loop.PeriodicAgent;
 import org.gatun.engine.runtime.stats.EngineStatistics;
 import org.gatun.engine.runtime.stats.FormationMonitor;
 import org.gatun.engine.runtime.stats.JournalRecorder;
@@ -37,6 +38,7 @@ import org.gatun.engine.service.journal.VoteCount;
 import org.gatun.engine.service.pload.PloadService;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.service.votequorum.QdeviceSocket;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingProgress;
 import org.gatun.engine.totem.pg.GroupLayer;
@@ -72,6 +74,7 @@ public final class Engine implements EngineControl {
     private final CpgService cpg;
     private final StatisticsMap statistics = new StatisticsMap();
     private final LiveConfiguration live;
+    private final ArbiterMonitor arbiter = new ArbiterMonitor();
 
     private final AgentLoop loop;
     /** The reason for a requested stop, for the log; {@code null} until one is requested. */
@@ -199,6 +202,12 @@ public final class Engine implements EngineControl {
                     new JournalWriter(new JournalFile(process.stateDirectory(), nodeId), disk, System::nanoTime));
         }
         housekeeping.add(journal);
+        if (process.isDaemon()) {
+            final BlockingTaskExecutor queries = background("arbiter-monitor");
+            housekeeping.add(new PeriodicAgent(
+                    ArbiterMonitor.INTERVAL_NS,
+                    () -> arbiter.poll(pid -> QdeviceSocket.connection(pid, () -> {}), queries)));
+        }
         housekeeping.addAll(process.agents());
         housekeeping.addAll(live.agents(this::background));
         housekeeping.addAll(environment.agents(live::totem, statistics));
@@ -219,6 +228,8 @@ public final class Engine implements EngineControl {
             final RingProgress now = progress.get();
             return ConfigValue.ofString(now.obstacle() + " " + Integer.toUnsignedString(now.nodeId()));
         });
+        statistics.add(HealthReport.ARBITER, () -> ConfigValue.ofString(arbiter.connection()));
+        statistics.add(HealthReport.JOURNAL_FAILURE, () -> ConfigValue.ofString(journal.problem()));
         final ReportPublisher query = new ReportPublisher(
                 MemberReport.HEALTH, nodeId, statistics, () -> HealthReport.of(statistics, keys), wake);
         query.track(keys, ring.exchangeHealth(query)::request);
@@ -301,6 +312,7 @@ public final class Engine implements EngineControl {
     @Override
     public void votesCounted(final VoteCount count) {
         journal.onVotes(count);
+        arbiter.onDeviceState(count.device());
     }
 
     /** Returns a description of why {@link #run} returned. */
@@ -401,7 +413,8 @@ public final class Engine implements EngineControl {
     }
 
     @Override
-    public void onQuorumDeviceStart() {
+    public void onQuorumDeviceStart(final int pid) {
+        arbiter.onDeviceStart(pid);
         live.onQuorumDeviceStart();
     }
 

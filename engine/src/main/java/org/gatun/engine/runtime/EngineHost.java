@@ -84,6 +84,11 @@ public interface EngineHost {
     /** Terminates the process immediately if it is the daemon's. Returns only in an embedded engine. */
     default void exitNow(final int exitStatus) {}
 
+    /** Returns whether this is the standalone daemon, as opposed to an embedded or simulated engine. */
+    default boolean isDaemon() {
+        return false;
+    }
+
     /** Returns the operations on the log and the black box. */
     default LogControl logs() {
         return new LogControl() {};

@@ -43,7 +43,7 @@ public interface EngineControl {
     int tokenTimeoutMs();
 
     /** Reports that a quorum device asks to register, so it has just read its settings. */
-    default void onQuorumDeviceStart() {}
+    default void onQuorumDeviceStart(final int pid) {}
 
     /** Returns true while this node synchronises a ring without quorum because a quorum has evicted it. */
     boolean isEvicted();

@@ -30,6 +30,10 @@ public final class HealthReport {
     public static final String LONGEST_STALL = "stats.engine.longest_token_stall_ms";
     /** The statistic with the time for which the gaps have been measured. */
     public static final String OBSERVED = "stats.engine.token_gaps_observed_ms";
+    /** The statistic with the result of {@code QdeviceSocket.connection}. */
+    public static final String ARBITER = "stats.engine.arbiter_connection";
+    /** The statistic with the reason why the journal cannot be saved, or an empty string. */
+    public static final String JOURNAL_FAILURE = "stats.engine.journal_failure";
     /** The prefix of the keys that replicas write to the configuration map. */
     public static final String REPLICAS = "replica.";
     /** The statistics in a report. */
@@ -39,6 +43,8 @@ public final class HealthReport {
             LONGEST_GAP,
             LONGEST_STALL,
             OBSERVED,
+            ARBITER,
+            JOURNAL_FAILURE,
             "stats.engine.crypto_change_pending",
             "stats.engine.send_failures",
             "stats.engine.rejected_sources",

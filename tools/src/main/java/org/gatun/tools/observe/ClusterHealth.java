@@ -13,6 +13,7 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.ipc.api.CsError;
+import org.gatun.tools.text.TerminalText;
 
 /**
  * The health of a cluster as the local engine and the other members' reports show it. {@code gatun status},
@@ -129,6 +130,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
             if (votes != null) {
                 final long listed = configured.values().stream().reduce(0L, Long::sum);
                 checkExpectedVotes(votes, QuorumSettings.of(keys), listed + votes.qdeviceVotes());
+                checkNodeVotes(configured, QuorumSettings.of(keys));
             }
             // The expected votes may include nodes that the nodelist does not identify.
             if (problems.isEmpty() && votes != null && votes.totalVotes() < votes.highestExpected()) {
@@ -138,6 +140,33 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
                         "only " + votes.totalVotes() + " of " + votes.highestExpected()
                                 + " expected votes are present. Start the nodes that have the others, or correct "
                                 + "quorum.expected_votes and run corosync-cfgtool -R");
+            }
+        }
+
+        private void checkNodeVotes(final Map<Integer, Long> listed, final QuorumSettings settings) {
+            final Map<Integer, Long> configured = new HashMap<>(listed);
+            if (settings.votes() != null) {
+                configured.putIfAbsent(
+                        state.localNodeId(),
+                        Integer.toUnsignedLong(settings.votes().own()));
+            }
+            final List<Integer> nodes = state.members().stream()
+                    .filter(id -> configured.containsKey(id) && state.votes().containsKey(id))
+                    .filter(id ->
+                            state.votes().get(id).votes() != configured.get(id).intValue())
+                    .toList();
+            if (!nodes.isEmpty()) {
+                final List<String> changes = nodes.stream()
+                        .map(id -> state.label(id) + " has "
+                                + Integer.toUnsignedString(state.votes().get(id).votes()) + " instead of "
+                                + configured.get(id))
+                        .toList();
+                problems.add(new Problem(
+                        Severity.WARNING,
+                        "votes-forced",
+                        "the votes differ from the configuration: " + TerminalText.someOf(changes)
+                                + QuorumRisk.withReload(state, ". To restore them, run corosync-cfgtool -R"),
+                        nodes));
             }
         }
 

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,6 +36,7 @@ import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.service.HealthReport;
 import org.gatun.engine.service.MemberReport;
+import org.gatun.engine.service.votequorum.QdeviceSocket;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.api.RingId;
@@ -269,9 +271,12 @@ public final class EngineSnapshotReader implements AutoCloseable {
                 }
                 local = votes.info(0).nodeId();
             }
-            if (extra == Extra.CLUSTER && state.containsKey("quorum.device.net.host")) {
-                QdeviceSocket.status(QdeviceSocket.path(statistics), responses::onResponse)
-                        .ifPresent(status -> stats.put(QuorumDevice.STATUS_KEY, CmapValue.ofString(status)));
+            if (extra == Extra.CLUSTER
+                    && state.containsKey("quorum.device.net.host")
+                    && Objects.toString(stats.get(HealthReport.ARBITER), "").isEmpty()) {
+                stats.put(
+                        HealthReport.ARBITER,
+                        CmapValue.ofString(QdeviceSocket.connection(devicePid(), responses::onResponse)));
             }
             final long atNs = System.nanoTime();
             if (extra == Extra.CLUSTER) {
@@ -305,6 +310,23 @@ public final class EngineSnapshotReader implements AutoCloseable {
                 }
                 return List.of();
             }
+        }
+
+        /** Returns the process id of the corosync-qdevice among votequorum's clients, or 0. */
+        private int devicePid() throws CsException {
+            final String prefix = CLIENTS + "5.";
+            for (final String key : statistics.keys(prefix)) {
+                // The kernel keeps 15 characters of a process name.
+                if (key.endsWith(".procname")
+                        && statistics
+                                .find(key)
+                                .map(CmapValue::toString)
+                                .orElse("")
+                                .startsWith("corosync-qdevic")) {
+                    return Integer.parseInt(key.substring(prefix.length()).replaceFirst("\\..*", ""));
+                }
+            }
+            return 0;
         }
 
         private Map<String, CmapValue> readLinks(final Map<String, CmapValue> state) throws CsException {

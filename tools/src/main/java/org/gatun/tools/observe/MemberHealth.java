@@ -61,6 +61,7 @@ final class MemberHealth {
         health.checkSending();
         health.checkRejections();
         health.checkChanges();
+        health.checkJournals();
         health.problems.addAll(ReplicaHealth.of(state, health.reports));
         return health.problems;
     }
@@ -180,6 +181,19 @@ final class MemberHealth {
         if (!rekeying.isEmpty()) {
             final String remedy = QuorumRisk.withReload(state, ClusterHealth.KEY_ROTATION_PENDING);
             warn("key-rotation-pending", elsewhere(rekeying) + remedy, rekeying);
+        }
+    }
+
+    private void checkJournals() {
+        final List<Integer> nodes =
+                members(member -> !text(member, HealthReport.JOURNAL_FAILURE).isEmpty());
+        if (!nodes.isEmpty()) {
+            warn(
+                    "journal-not-saved",
+                    "the journal cannot be saved on " + state.labels(nodes) + ": "
+                            + text(nodes.getFirst(), HealthReport.JOURNAL_FAILURE)
+                            + ". Check the state directory and its disk",
+                    nodes);
         }
     }
 

@@ -1,18 +1,15 @@
 package org.gatun.tools.observe;
 
-import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
+import org.gatun.engine.service.HealthReport;
+import org.gatun.engine.service.MemberReport;
+import org.gatun.engine.service.votequorum.QdeviceSocket;
 import org.gatun.tools.observe.ClusterHealth.Problem;
 import org.gatun.tools.observe.ClusterHealth.Severity;
 
@@ -20,14 +17,10 @@ import org.gatun.tools.observe.ClusterHealth.Severity;
  * The quorum device of a snapshot, and its arbiter. Immutable.
  *
  * <p>A vote does not prove that the arbiter is alive: with {@code 2nodelms}, or {@code lms} and {@code wait_for_all},
- * corosync-qdevice keeps its last vote when it loses the connection. The snapshot therefore includes the local daemon's status.
+ * corosync-qdevice keeps its last vote when it loses the connection. Each member therefore reports its daemon's status.
  */
 public final class QuorumDevice {
-    /** The key under which a snapshot's statistics hold the result of {@link QdeviceSocket#status}. */
-    static final String STATUS_KEY = "qdevice.status";
-
     private static final String DEFAULT_PORT = "5403";
-    private static final long TIME_RESOLUTION_MS = 1000;
 
     /** The state of the device on one member. */
     public enum Vote {
@@ -78,7 +71,7 @@ public final class QuorumDevice {
 
     /** Returns the arbiter in use, or else the configured one, as {@code host:port}. Only the model {@code net} has one. */
     public Optional<String> arbiter() {
-        return statusField("QNetd host").or(this::configuredArbiter);
+        return connectionWord(state.localNodeId(), 1).or(this::configuredArbiter);
     }
 
     private Optional<String> configuredArbiter() {
@@ -89,46 +82,26 @@ public final class QuorumDevice {
 
     /** Returns whether the local daemon confirms a connection to the arbiter, or empty if it cannot be queried. */
     public Optional<Boolean> isConnected() {
-        final boolean isAlive = vote(state.localNodeId())
+        return isConnected(state.localNodeId());
+    }
+
+    private Optional<Boolean> isConnected(final int member) {
+        return vote(member)
                 .filter(vote -> vote == Vote.VOTING || vote == Vote.NOT_VOTING)
-                .isPresent();
-        return isAlive && state.statistics().containsKey(STATUS_KEY)
-                ? Optional.of(statusField("State").equals(Optional.of("Connected")) && !isArbiterSilent())
-                : Optional.empty();
+                .flatMap(_ -> connectionWord(member, 0))
+                .map(QdeviceSocket.CONNECTED::equals);
     }
 
-    /**
-     * With {@code lms} and {@code wait_for_all}, the daemon also keeps a connection whose heartbeats are unanswered. Its last poll
-     * of the engine serves as the present time, because this process may have another time zone.
-     */
-    private boolean isArbiterSilent() {
-        try {
-            final LocalDateTime heard = Stream.of("Connected since", "Echo reply received")
-                    .flatMap(name -> time(name).stream())
-                    .max(Comparator.naturalOrder())
-                    .orElseThrow();
-            final long intervalMs =
-                    Long.parseLong(statusField("HB interval").orElse("").replace("ms", ""));
-            final long silentMs = Duration.between(heard, time("Last poll call").orElse(heard))
-                    .toMillis();
-            return silentMs > 2 * intervalMs + TIME_RESOLUTION_MS;
-        } catch (final DateTimeParseException | NumberFormatException | NoSuchElementException e) {
-            // Another version of the daemon may have another format.
-            return false;
-        }
-    }
-
-    private Optional<LocalDateTime> time(final String name) {
-        return statusField(name).map(text -> LocalDateTime.parse(text.replaceFirst(" .*", "")));
-    }
-
-    /** Returns the last field with a name, since the section about the arbiter follows the general one. */
-    private Optional<String> statusField(final String name) {
-        return Pattern.compile("(?m)^" + name + ":\\h+(.+)$")
-                .matcher(Objects.toString(state.statistics().get(STATUS_KEY), ""))
-                .results()
-                .map(found -> found.group(1))
-                .reduce((_, later) -> later);
+    /** Returns a word of a member's {@link HealthReport#ARBITER}. */
+    private Optional<String> connectionWord(final int member, final int index) {
+        final Object text = member == state.localNodeId()
+                ? state.statistics().get(HealthReport.ARBITER)
+                : HealthReport.parse(Objects.toString(state.statistics().get(MemberReport.HEALTH.key(member)), ""))
+                        .get(HealthReport.ARBITER);
+        return Stream.of(Objects.toString(text, "").split(" "))
+                .skip(index)
+                .findFirst()
+                .filter(word -> !word.isEmpty());
     }
 
     /** Returns one line about the device on the local node. */
@@ -143,18 +116,19 @@ public final class QuorumDevice {
     /** Returns the device's problems, each with a remedy. */
     List<Problem> problems() {
         final List<Problem> problems = new ArrayList<>();
-        final List<Integer> local = List.of(state.localNodeId());
         final String arbiter = "the arbiter" + arbiter().map(name -> ' ' + name).orElse("");
-        final boolean isCutOff = !isConnected().orElse(true);
-        if (isCutOff) {
-            warn(
-                    problems,
-                    "arbiter-unreachable",
-                    arbiter + " is not connected to ",
-                    local,
-                    "Check corosync-qnetd on the arbiter, and the network path to it"
-                            + (statusField("State").isEmpty() ? ", and whether corosync-qdevice hangs here" : ""));
-        }
+        final List<Integer> cutOff = state.members().stream()
+                .filter(id -> !isConnected(id).orElse(true))
+                .toList();
+        final boolean isSilent =
+                cutOff.stream().anyMatch(id -> connectionWord(id, 0).equals(Optional.of(QdeviceSocket.SILENT)));
+        warn(
+                problems,
+                "arbiter-unreachable",
+                arbiter + " is not connected to ",
+                cutOff,
+                "Check corosync-qnetd on the arbiter, and the network path to it"
+                        + (isSilent ? ", and whether corosync-qdevice hangs" : ""));
         warn(
                 problems,
                 "qdevice-unregistered",
@@ -172,7 +146,7 @@ public final class QuorumDevice {
                 "qdevice-not-voting",
                 "the quorum device does not vote for ",
                 members(Vote.NOT_VOTING),
-                isCutOff
+                !cutOff.isEmpty()
                         ? "Stop no node until " + arbiter + " is back"
                         : "Run corosync-qdevice-tool -sv there, to see whether " + arbiter
                                 + " is unreachable or has chosen another partition");

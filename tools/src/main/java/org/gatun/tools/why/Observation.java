@@ -50,6 +50,9 @@ final class Observation {
     /** The time since the epoch, by the clock of the first journal if the two can be aligned. */
     long clockMs;
 
+    /** The {@link #clockMs} at which the entry was written. It differs if the entry {@link #isUndated}. */
+    long writtenMs;
+
     private long elapsedMs;
     private int run;
 
@@ -70,6 +73,7 @@ final class Observation {
             final List<Observation> shared =
                     rings.stream().filter(one -> anchors.containsKey(one.ring)).toList();
             own.forEach(one -> one.align(shared, anchors));
+            own.forEach(Observation::moveToLatestTime);
             rings.forEach(one -> anchors.putIfAbsent(one.ring, one));
             all.addAll(own);
         });
@@ -112,6 +116,19 @@ final class Observation {
                     orderMs = anchors.get(nearest.ring).orderMs + msSince(nearest);
                     clockMs = anchors.get(nearest.ring).clockMs + msSince(nearest);
                 });
+    }
+
+    /** Returns whether this is a crash at any time before the next start, or before now if there is none. */
+    boolean isUndated() {
+        return is(Kind.CRASH) && !entry.has(STOPPED);
+    }
+
+    private void moveToLatestTime() {
+        writtenMs = clockMs;
+        if (isUndated()) {
+            clockMs = next == null ? System.currentTimeMillis() : next.clockMs;
+            orderMs = Math.max(orderMs + 1, next == null ? orderMs + clockMs - writtenMs : next.orderMs - 1);
+        }
     }
 
     boolean is(final Kind kind) {

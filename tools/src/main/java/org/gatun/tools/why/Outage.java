@@ -20,6 +20,7 @@ import static org.gatun.engine.service.journal.JournalField.TEXT;
 import static org.gatun.engine.service.journal.JournalField.TOKEN;
 import static org.gatun.engine.service.journal.JournalField.WAS;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -106,6 +107,8 @@ final class Outage {
                 ? Collections.min(
                         reports,
                         Comparator.comparing((final Observation one) -> !one.entry.has(STOPPED))
+                                .thenComparing(Observation::isUndated)
+                                .thenComparingLong(one -> one.isUndated() ? one.orderMs : 0)
                                 .thenComparing(one -> !one.recovery().serves())
                                 .thenComparingLong(one ->
                                         one.recovery().serves() ? one.recovery().orderMs : -one.recovery().orderMs))
@@ -145,12 +148,9 @@ final class Outage {
         final List<String> clauses = new ArrayList<>();
         Timeline.group(reports, Outage::exit)
                 .forEach((text, same) ->
-                        clauses.add(names.of(same.stream().map(Outage::subject).toList()) + ' ' + text));
+                        clauses.add(names.of(same.stream().map(Outage::subject).toList()) + ' ' + text + period(same)));
         exits.clear();
-        if (first.is(Kind.CRASH)) {
-            details.add("The time is that of the last sign of life on disk.");
-        }
-        final boolean isBack = !first.is(Kind.PEER_EXIT) && first.next != null;
+        final boolean isBack = !first.isUndated() && !first.is(Kind.PEER_EXIT) && first.next != null;
         final List<Integer> others = first.quorateMembers();
         final boolean hadQuorum =
                 others.removeAll(reports.stream().map(Outage::subject).toList());
@@ -159,7 +159,18 @@ final class Outage {
         }
         return HostNames.and(clauses)
                 + (hadQuorum && others.isEmpty() ? "; no member was left to keep quorum" : "")
-                + (isBack ? downtime(select(one -> one.next != null), true) : "");
+                + (isBack ? downtime(select(one -> one.next != null && !one.isUndated()), true) : "");
+    }
+
+    /** Returns the bounds of crashes that no other node has seen, or an empty string for other exits. */
+    private static String period(final List<Observation> same) {
+        if (!same.getFirst().isUndated()) {
+            return "";
+        }
+        final long fromMs = same.stream().mapToLong(one -> one.writtenMs).min().orElseThrow();
+        final Observation last = Collections.max(same, Comparator.comparingLong(one -> one.clockMs));
+        return " at an unknown time between " + Timeline.time(Instant.ofEpochMilli(fromMs)) + " and "
+                + (last.next == null ? "now" : Timeline.time(Instant.ofEpochMilli(last.clockMs)));
     }
 
     /** Returns how long service stopped for the side that fared best, and for the worst of the losers if that differs. */

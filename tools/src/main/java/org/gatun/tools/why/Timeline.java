@@ -46,7 +46,7 @@ public final class Timeline {
      * Something that has happened to the cluster.
      *
      * @param ring the ring that it led to or happened in, or an empty string
-     * @param at when it began
+     * @param at when it began; for a crash that no other node saw, the latest possible time
      * @param involvedNodes the nodes that joined, left, lost quorum or contributed to it
      * @param text one sentence
      * @param details further sentences
@@ -276,7 +276,7 @@ public final class Timeline {
             case RELOAD -> who + " reloaded the configuration" + (text.isEmpty() ? "" : " (" + text + ')');
             case REFUSAL -> who + " refused a reload: " + text;
             case DAMAGE -> who + " could not read the earlier journal: " + text;
-            case SAVED -> "last sign of life in the journal of " + who;
+            case SAVED -> "last entry in the journal of " + who;
             default -> "";
         };
         if (!sentence.isEmpty() && !Outage.endsRing(first)) {

@@ -26,6 +26,7 @@ import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.RingId;
+import org.gatun.ipc.message.VoteQuorumMessages;
 import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.status.StatusText;
 import org.junit.jupiter.api.Test;
@@ -215,6 +216,37 @@ class ClusterHealthTest {
         assertProblems(0);
         state.members().remove(3);
         assertProblems(1, "WARNING: the ring is missing n3 (3)");
+    }
+
+    @Test
+    void shouldReportForcedVotesOfAnyMember() {
+        votes(18, 18, 0);
+        state.votes().put(2, new VoteQuorumInfo(2, 1, 3, 18, 18, 18, 10, 0, 0, ""));
+        assertProblems(
+                1,
+                "WARNING: the votes differ from the configuration: n2 (2) has 3 instead of 1. "
+                        + "To restore them, run corosync-cfgtool -R");
+        state.settings().put("nodelist.node.2.quorum_votes", CmapValue.ofU32(3));
+        assertProblems(0);
+    }
+
+    @Test
+    void shouldReportUnsavedJournalOfAnotherMember() {
+        reportHealth(2, "stats.engine.journal_failure=full");
+        assertProblems(
+                1, "WARNING: the journal cannot be saved on n2 (2): full. Check the state directory and its disk");
+    }
+
+    @Test
+    void shouldReportLostArbiterOfAnotherMember() {
+        final int flags = VoteQuorumMessages.INFO_FLAG_QDEVICE_REGISTERED
+                | VoteQuorumMessages.INFO_FLAG_QDEVICE_ALIVE
+                | VoteQuorumMessages.INFO_FLAG_QDEVICE_CAST_VOTE;
+        state.votes().put(2, new VoteQuorumInfo(2, 1, 1, 17, 17, 17, 9, flags, 1, ""));
+        reportHealth(2, "stats.engine.arbiter_connection=connected+judge");
+        assertProblems(0);
+        reportHealth(2, "stats.engine.arbiter_connection=disconnected+judge");
+        assertEquals(List.of("arbiter-unreachable"), ids());
     }
 
     @Test

@@ -21,6 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
 import org.gatun.client.VoteQuorumInfo;
+import org.gatun.engine.service.HealthReport;
+import org.gatun.engine.service.votequorum.QdeviceSocket;
 import org.gatun.ipc.message.VoteQuorumMessages;
 import org.gatun.tools.observe.ClusterHealth.Problem;
 import org.junit.jupiter.api.Test;
@@ -51,8 +53,9 @@ class QuorumDeviceTest {
         if (status != null) {
             state.statistics()
                     .put(
-                            QuorumDevice.STATUS_KEY,
-                            CmapValue.ofString(status.replace(": ", ":\t\t").replace(';', '\n')));
+                            HealthReport.ARBITER,
+                            CmapValue.ofString(QdeviceSocket.summarise(
+                                    status.replace(": ", ":\t\t").replace(';', '\n'))));
         }
         return QuorumDevice.of(state).orElseThrow();
     }

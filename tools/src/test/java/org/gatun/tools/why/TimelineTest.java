@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,10 @@ final class TimelineTest {
                 node,
                 Journal.parse("name 1 alpha | name 2 beta | name 3 gamma | formed; at 1000; ring 1.8; members 1 2 3;"
                         + " joined 1 2 3; quorum yes | " + String.join(" | ", entries)));
+    }
+
+    private static String time(final int second) {
+        return Timeline.time(Instant.ofEpochSecond(second));
     }
 
     private Timeline timeline() {
@@ -202,7 +207,7 @@ final class TimelineTest {
     }
 
     @Test
-    void shouldMeasurePowerLossUntilFirstQuorum() {
+    void shouldBoundPowerLossWithoutInventingItsDuration() {
         final String crash = "crash; at 10000; ring 1.8 | start; at 20000";
         record(3, crash, MERGED + "; joined 1 2 3");
         assertTrue(
@@ -215,8 +220,10 @@ final class TimelineTest {
                     MERGED + "; before 1.c; joined 3");
         }
         assertEquals(
-                "alpha, beta and gamma stopped without a recorded exit (crash, kill or reset); no member was left to keep quorum; service stopped for 15.0 s on alpha and beta, and for 30.0 s on gamma.",
+                "alpha, beta and gamma stopped without a recorded exit (crash, kill or reset) at an unknown time between "
+                        + time(10) + " and " + time(20) + "; no member was left to keep quorum.",
                 timeline().events().get(1).text());
+        assertEquals(Instant.ofEpochSecond(20), timeline().events().get(1).at());
     }
 
     @Test
@@ -244,11 +251,13 @@ final class TimelineTest {
                 "exit; at 90000; ring 1.8; text a signal",
                 "start; at 1000",
                 "formed; at 2000; ring 1.8; members 1; joined 1; quorum no",
-                "crash; at 5000; ring 1.8");
+                "crash; at 5000; ring 1.8",
+                "start; at 9000");
         assertEvents(
-                "90 alpha exited (a signal); service stopped for at least 4.0 s on alpha.",
+                "90 alpha exited (a signal); service stopped for at least 8.0 s on alpha.",
                 "2 alpha started; the ring had no quorum.",
-                "5 alpha stopped without a recorded exit (crash, kill or reset).");
+                "9 alpha stopped without a recorded exit (crash, kill or reset) at an unknown time between " + time(5)
+                        + " and " + time(9) + ".");
     }
 
     @Test

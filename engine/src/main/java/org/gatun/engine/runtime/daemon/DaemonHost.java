@@ -114,6 +114,11 @@ final class DaemonHost implements EngineHost {
     }
 
     @Override
+    public boolean isDaemon() {
+        return true;
+    }
+
+    @Override
     public boolean exitsWithEngine() {
         return true;
     }

@@ -54,13 +54,13 @@ import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.worker.Agent;
 
 /**
- * Records this node's {@link Journal}. As an agent, it notices stalls, and saves a sign of life by which a crash is
- * dated. Confined to the ring thread, except for {@link #onExit}.
+ * Records this node's {@link Journal}. As an agent, it notices stalls, and retries a failed write. Without
+ * events it does not touch the disk. Confined to the ring thread, except for {@link #onExit}.
  */
 public final class JournalRecorder implements Agent {
     private static final long NANOS_PER_MS = 1_000_000;
     private static final long SECOND_MS = 1000;
-    private static final long HEARTBEAT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     /** How long before the end of a ring a node's reason to exit still explains that it left. */
     private static final long REASON_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -177,7 +177,12 @@ public final class JournalRecorder implements Agent {
     /** Returns the journal, which ends with the present state. It fits into a report. */
     public String text() {
         checkProgress(clockNs.getAsLong());
-        return text + conflictText() + state().with(TEXT, writer == null ? "" : writer.problem());
+        return text + conflictText() + state().with(TEXT, problem());
+    }
+
+    /** Returns why the journal cannot be saved at present, or an empty string, as for one that has no file. */
+    public String problem() {
+        return writer == null ? "" : writer.problem();
     }
 
     private String conflictText() {
@@ -243,7 +248,6 @@ public final class JournalRecorder implements Agent {
                         all.add(run.state.advancedTo(now).as(Kind.EXIT).with(TEXT, reason));
                         return format(run.names, all);
                     },
-                    now,
                     waitMs);
         }
     }
@@ -361,7 +365,7 @@ public final class JournalRecorder implements Agent {
     @Override
     public int doWork(final long nowNs) {
         checkProgress(nowNs);
-        if (isLoaded && nowNs - savedNs >= HEARTBEAT_NS) {
+        if (isLoaded && nowNs - savedNs >= RETRY_NS && !problem().isEmpty()) {
             save();
         }
         return 0;
@@ -478,6 +482,6 @@ public final class JournalRecorder implements Agent {
 
     private void save() {
         savedNs = clockNs.getAsLong();
-        writer.save(savedText, timed(new JournalEntry(Kind.NOW)));
+        writer.save(savedText);
     }
 }

@@ -12,7 +12,6 @@ import java.util.function.LongSupplier;
 import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
-import org.gatun.engine.service.journal.JournalEntry;
 import org.gatun.engine.service.journal.JournalFile;
 import org.gatun.engine.worker.WorkerThread;
 import org.slf4j.Logger;
@@ -29,7 +28,7 @@ public final class JournalWriter {
 
     private final JournalFile file;
     private final WorkerThread worker;
-    private final AtomicReference<Request> unsaved = new AtomicReference<>();
+    private final AtomicReference<String> unsaved = new AtomicReference<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final RateLimiter syncs = new RateLimiter(SYNCS_PER_S, TimeUnit.SECONDS.toNanos(1));
@@ -40,9 +39,6 @@ public final class JournalWriter {
     private volatile Long busySinceNs;
 
     private JournalFile.Content earlier;
-    private String saved = "";
-
-    private record Request(String text, JournalEntry now) {}
 
     /** Creates the writer, which needs {@code worker} for itself. The monotonic clock must be thread-safe. */
     public JournalWriter(final JournalFile file, final WorkerThread worker, final LongSupplier clockNs) {
@@ -64,9 +60,9 @@ public final class JournalWriter {
         });
     }
 
-    /** Saves the text unless a newer one replaces it first. Of an unchanged text, only the time is saved. */
-    void save(final String text, final JournalEntry now) {
-        if (!isClosed.get() && unsaved.getAndSet(new Request(text, now)) == null) {
+    /** Saves the text unless a newer one replaces it first. */
+    void save(final String text) {
+        if (!isClosed.get() && unsaved.getAndSet(text) == null) {
             worker.executeDetached(() -> {
                 while (!isClosed.get() && !syncs.permits(clockNs.getAsLong())) {
                     LockSupport.parkNanos(RETRY_NS);
@@ -84,10 +80,10 @@ public final class JournalWriter {
      * @param text is called on the worker, with what {@link #load} has read
      * @param waitMs how long to wait for the disk
      */
-    void close(final Function<JournalFile.Content, String> text, final JournalEntry now, final long waitMs) {
+    void close(final Function<JournalFile.Content, String> text, final long waitMs) {
         if (!isClosed.getAndSet(true)) {
             worker.executeDetached(() -> {
-                write(new Request(text.apply(earlier), now));
+                write(text.apply(earlier));
                 closed.countDown();
             });
         }
@@ -106,16 +102,12 @@ public final class JournalWriter {
         return sinceNs != null && clockNs.getAsLong() - sinceNs > TIMEOUT_NS ? "the disk does not respond" : failure;
     }
 
-    private void write(final Request request) {
+    private void write(final String text) {
         busySinceNs = clockNs.getAsLong();
         try {
-            if (!request.text.equals(saved) || !file.touch(request.now)) {
-                file.write(request.text, request.now);
-            }
-            saved = request.text;
+            file.write(text);
             failure = "";
         } catch (final IOException e) {
-            saved = "";
             failure = FileErrorFormatter.reason(e);
             if (warnings.permits(clockNs.getAsLong())) {
                 warn("write", failure);

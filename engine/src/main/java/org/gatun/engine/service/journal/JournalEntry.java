@@ -37,7 +37,7 @@ public final class JournalEntry {
         EXIT,
         /** Another node has left the ring. The text is the reason. */
         PEER_EXIT,
-        /** The last sign of life of an engine that recorded no exit. */
+        /** The last saved state of an engine that recorded no exit. It may have run for any time after that. */
         CRASH,
         /** A node was renamed or removed. The text is the name that it had until then. */
         FORMER_NAME,

@@ -22,7 +22,7 @@ import org.gatun.engine.service.journal.JournalEntry.Kind;
 /**
  * The file {@code journal_NODEID}. It has a header and two slots, each with one line: the format, a CRC-32 of the rest,
  * a generation number and a text. A write overwrites the older slot in place, so a torn one leaves the previous journal.
- * The header names the last generation that was synced, which reveals its loss, and when the engine last ran.
+ * The header names the last generation that was synced, which reveals its loss.
  *
  * <p>All methods block on the disk. Not thread-safe, but another process may read the file at any time.
  */
@@ -38,7 +38,6 @@ public final class JournalFile {
 
     private final Path path;
     private long generation;
-    private long size;
 
     /**
      * What a file holds.
@@ -81,10 +80,6 @@ public final class JournalFile {
             problem = "it is truncated or damaged, and its latest entries may be lost";
             // The lost generation may have recorded an exit.
             entries.removeIf(entry -> entry.kind() == Kind.SAVED);
-        } else if (header.generation == generation) {
-            JournalEntry.parse(header.text)
-                    .ifPresent(now ->
-                            entries.replaceAll(entry -> entry.kind() == Kind.SAVED ? entry.advancedTo(now) : entry));
         }
         return new Content(new Journal(journal.names(), List.copyOf(entries), journal.conflicts()), problem);
     }
@@ -100,28 +95,15 @@ public final class JournalFile {
      * Writes and syncs a journal. Call {@link #read} first.
      *
      * @param text at most 16,000 characters
-     * @param now an entry with the present time
      */
-    public void write(final String text, final JournalEntry now) throws IOException {
+    public void write(final String text) throws IOException {
         try (FileChannel channel = open()) {
             // Content that could not be read must not outrank the new generations later.
             channel.truncate(generation == 0 ? 0 : FILE_BYTES);
-            put(channel, HEADER_BYTES + generation % 2 * SLOT_BYTES, new Line(generation + 1, text));
+            put(channel, HEADER_BYTES + generation % 2 * SLOT_BYTES, (generation + 1) + " " + text);
             channel.force(true);
-            put(channel, 0, new Line(++generation, now.toString()));
-            size = channel.size();
-        }
-    }
-
-    /**
-     * Records without a sync that the last written journal still holds at the time of an entry.
-     *
-     * @return false if the file has been deleted or truncated, and must be written again
-     */
-    public boolean touch(final JournalEntry now) throws IOException {
-        try (FileChannel channel = open()) {
-            put(channel, 0, new Line(generation, now.toString()));
-            return channel.size() == size;
+            generation++;
+            put(channel, 0, generation + " ");
         }
     }
 
@@ -138,8 +120,7 @@ public final class JournalFile {
         return path;
     }
 
-    private static void put(final FileChannel channel, final long offset, final Line line) throws IOException {
-        final String body = line.generation + " " + line.text;
+    private static void put(final FileChannel channel, final long offset, final String body) throws IOException {
         final ByteBuffer bytes = StandardCharsets.US_ASCII.encode(FORMAT + checksum(body) + ' ' + body + '\n');
         while (bytes.hasRemaining()) {
             channel.write(bytes, offset + bytes.position());

@@ -82,7 +82,7 @@ final class Qdevice {
     void register(final ClientSession session, final MessageReader request) {
         final String deviceName = nameAt(request, VoteQuorumMessages.ARGUMENT);
         if (!isKnown() || deviceName.equals(name)) {
-            context.control().onQuorumDeviceStart();
+            context.control().onQuorumDeviceStart(session.pid());
         }
         if (!settings.canOperate()) {
             reply(session, CsError.ACCESS);

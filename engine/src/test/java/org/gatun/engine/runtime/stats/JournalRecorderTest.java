@@ -250,18 +250,20 @@ class JournalRecorderTest {
     }
 
     @Test
-    void shouldDateCrashByLastSignOfLifeAndKeepItsStall() {
+    void shouldNotTouchDiskUntilStallAndKeepThatAfterCrash() throws IOException {
         persist();
         drain();
+        Files.delete(directory.resolve("journal_1"));
         pass(60_000, true);
-        assertEquals("saved; at 61000; ring 1.1", saved().getLast().toString());
+        drain();
+        assertFalse(Files.exists(directory.resolve("journal_1")));
         pass(7000, false);
         drain();
         start();
         persist();
         drain();
         assertEquals(
-                "[crash; at 67500; ring 1.1; stopped 6500]", entries(Kind.CRASH).toString());
+                "[crash; at 62500; ring 1.1; stopped 1500]", entries(Kind.CRASH).toString());
     }
 
     @Test
@@ -306,12 +308,10 @@ class JournalRecorderTest {
         assertEquals(2, log.takeIds("journal-not-saved").size(), "one warning each for reading and writing");
         assertTrue(journal().entries().getLast().has(TEXT));
         assertEquals("data", Files.readString(other));
-        for (int i = 0; i < 2; i++) {
-            Files.delete(path);
-            pass(5000, true);
-            assertEquals(List.of(Kind.DAMAGE, Kind.START, Kind.FORMED, Kind.SAVED), savedKinds());
-            assertFalse(journal().entries().getLast().has(TEXT));
-        }
+        Files.delete(path);
+        pass(5000, true);
+        assertEquals(List.of(Kind.DAMAGE, Kind.START, Kind.FORMED, Kind.SAVED), savedKinds());
+        assertFalse(journal().entries().getLast().has(TEXT));
     }
 
     @Test

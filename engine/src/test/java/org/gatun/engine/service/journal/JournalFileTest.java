@@ -10,15 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import org.gatun.engine.service.journal.JournalEntry.Kind;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class JournalFileTest {
-    private static final JournalEntry NOW = new JournalEntry(Kind.NOW);
-
     @TempDir
     private Path directory;
 
@@ -28,7 +25,7 @@ class JournalFileTest {
     void writeFirstGeneration() throws IOException {
         file = new JournalFile(directory, 1);
         assertEquals("", file.read().problem());
-        file.write("start; at 1", NOW);
+        file.write("start; at 1");
     }
 
     private String read() {
@@ -40,7 +37,7 @@ class JournalFileTest {
     void shouldKeepPreviousJournalIfWriteIsTornAtAnyOffset() throws IOException {
         for (int next = 2; next <= 4; next++) {
             final byte[] before = Files.readAllBytes(file.path());
-            file.write("start; at " + next, NOW);
+            file.write("start; at " + next);
             final byte[] after = Files.readAllBytes(file.path());
             final int slot = 4096 + (next % 2 == 0 ? 16 * 1024 : 0);
             final int end = new String(after, StandardCharsets.US_ASCII).indexOf('\n', slot) + 1;
@@ -59,8 +56,8 @@ class JournalFileTest {
 
     @Test
     void shouldReportLostGenerationAndNotTakeItForCrash() throws IOException {
-        file.write("start; at 1 | saved; at 2", NOW);
-        file.write("start; at 1 | exit; at 3", NOW);
+        file.write("start; at 1 | saved; at 2");
+        file.write("start; at 1 | exit; at 3");
         Files.writeString(file.path(), Files.readString(file.path()).replace("exit", "edit"));
         assertEquals("[start; at 1]it is truncated or damaged, and its latest entries may be lost", read());
     }
@@ -74,7 +71,7 @@ class JournalFileTest {
             assertEquals(
                     "it is truncated, damaged or has an unknown format",
                     file.read().problem());
-            file.write("start; at 2", NOW);
+            file.write("start; at 2");
             assertEquals("[start; at 2]", read());
         }
     }
@@ -85,7 +82,7 @@ class JournalFileTest {
             huge.setLength(1L << 32);
         }
         assertEquals("[start; at 1]", read());
-        file.write("start; at 2", NOW);
+        file.write("start; at 2");
         assertEquals(36 * 1024, Files.size(file.path()));
     }
 
@@ -96,12 +93,12 @@ class JournalFileTest {
         final Process mkfifo = new ProcessBuilder("mkfifo", file.path().toString()).start();
         assertEquals(0, mkfifo.waitFor());
         assertEquals("[]Not a regular file", read());
-        assertThrows(IOException.class, () -> file.write("start; at 2", NOW));
+        assertThrows(IOException.class, () -> file.write("start; at 2"));
     }
 
     @Test
     void shouldSkipInvalidEntriesAndUnknownFields() throws IOException {
-        file.write(" | later; at 1 | start; at x | formed; members one | formed; members 4294967295; later 1", NOW);
+        file.write(" | later; at 1 | start; at x | formed; members one | formed; members 4294967295; later 1");
         assertEquals("[formed; members 4294967295]", read());
     }
 }
