@@ -1,5 +1,6 @@
 package org.gatun.sim;
 
+import org.gatun.sim.run.WriterSimulation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -115,6 +116,21 @@ public final class SimCommand implements Callable<Integer> {
     private List<Integer> latencySizes = List.of();
 
     @Option(
+            names = "--writers",
+            paramLabel = "N",
+            split = ",",
+            description = "With --latency: this many nodes, or all if there are fewer, send each message as soon as"
+                    + " they have received their previous one.")
+    private List<Integer> writerCounts = List.of();
+
+    @Option(
+            names = "--bytes",
+            paramLabel = "N",
+            split = ",",
+            description = "The lengths of the messages of --writers, up to a million. Default: 200.")
+    private List<Integer> messageLengths = List.of(200);
+
+    @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help.")
@@ -142,6 +158,11 @@ public final class SimCommand implements Callable<Integer> {
         if (latencySizes.stream().anyMatch(nodes -> nodes < 2 || nodes > NODES_MAX)) {
             throw new ParameterException(spec.commandLine(), "--latency requires 2 to " + NODES_MAX + " nodes");
         }
+        if (writerCounts.stream().anyMatch(count -> count < 1 || latencySizes.isEmpty())
+                || messageLengths.stream().anyMatch(bytes -> bytes < 0 || bytes > 1_000_000)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--writers requires --latency, at least one writer, and 0 to 1000000 --bytes");
+        }
         if (safety ? load != null || diagrams != null || diagram != null || !sizes.isEmpty() : engine != null) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -154,6 +175,11 @@ public final class SimCommand implements Callable<Integer> {
         SimLog.off();
         final long endNs = System.nanoTime() + (long) (minutes * 60e9);
 
+        if (!writerCounts.isEmpty()) {
+            System.out.println(WriterSimulation.HEADER);
+            latencySizes.forEach(this::printWriters);
+            return 0;
+        }
         if (!latencySizes.isEmpty()) {
             System.out.println(LatencySimulation.HEADER);
             for (final int nodes : latencySizes) {
@@ -186,5 +212,14 @@ public final class SimCommand implements Callable<Integer> {
             return SimRunner.reloads(System.out);
         }
         return racks ? SimRunner.racks(System.out) : SimRunner.safety(engine, System.out);
+    }
+
+    private void printWriters(final int nodes) {
+        writerCounts.stream().map(count -> Math.min(count, nodes)).distinct().forEach(writers -> {
+            for (final int bytes : messageLengths) {
+                System.out.println(WriterSimulation.of(nodes, ClusterPlan.Engine.C_STAND_IN, writers, bytes));
+                System.out.println(WriterSimulation.of(nodes, ClusterPlan.Engine.GATUN, writers, bytes));
+            }
+        });
     }
 }

@@ -130,6 +130,12 @@ public final class SimCluster {
         network.script(_ -> delayNs);
     }
 
+    /** Like {@link #fixDelay}, but adds a random time of less than {@code jitterNs} to each datagram. */
+    public void varyDelay(final long delayNs, final long jitterNs) {
+        final Random random = plan.random(21, 0);
+        network.script(_ -> delayNs + random.nextLong(jitterNs));
+    }
+
     /** Schedules an action for a time on the cluster's clock. */
     public void at(final long timeNs, final Runnable action) {
         world.at(timeNs, action);
