@@ -316,7 +316,7 @@ public final class SingleRing implements TransportListener {
         switch (timer) {
             case RingTimers.TOKEN, RingTimers.HEARTBEAT -> membership.onTokenTimeout(nowNs);
             case RingTimers.TOKEN_WARNING -> ring.tokenTimers.onWarning(nowNs);
-            case RingTimers.TOKEN_RETRANSMIT -> tokenHandler.onRetransmitTimer(nowNs);
+            case RingTimers.TOKEN_RETRANSMIT -> tokenHandler.retransmitter.onRetransmitTimer(nowNs);
             case RingTimers.LOSS_RECOVERY -> onLossRecoveryTimer(nowNs);
             case RingTimers.HOLD_RETRANSMIT -> tokenHandler.onHoldTimer(nowNs);
             case RingTimers.PACING -> tokenHandler.onPacingTimer(nowNs);

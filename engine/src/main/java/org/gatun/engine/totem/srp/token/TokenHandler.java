@@ -23,7 +23,7 @@ import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 
 /**
- * Handles the ORF token, which travels in ring order: visits, hold, parking and retransmission. {@link TokenState} and
+ * Handles the ORF token, which travels in ring order: visits, hold and parking. {@link TokenState} and
  * {@link ReservationHandler} have the state machines, and {@link VisitEnd} decides how a visit ends.
  * Confined to the ring thread; does not allocate.
  */
@@ -49,17 +49,7 @@ public final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    /**
-     * After this many visits without progress of the aru, a retransmission has failed. It takes two visits to request a
-     * message, one to retransmit it, and one to raise the aru.
-     */
-    private static final int STALLED_VISITS = 4;
-    /**
-     * The visits in which both the usual member and the predecessor try twice to retransmit a message. Token holds are
-     * limited so that these visits together take no longer than the message has already been missing.
-     */
-    private static final int RETRANSMIT_VISITS = 4 * STALLED_VISITS;
-
+    public final TokenRetransmitter retransmitter;
     public final ProgressTracker progress;
 
     private final RingContext ring;
@@ -70,6 +60,8 @@ public final class TokenHandler implements OrfTokenSource {
     private final LastToken lastToken;
     private final Acknowledgements acknowledgements;
     private final ReservationHandler reservations;
+    private final AruMonitor aru;
+    private final MixedRingPacer pacer;
     private final OrfToken token;
     private final Frame control;
     /** The sequence number of the last token that this node accepted. */
@@ -86,13 +78,9 @@ public final class TokenHandler implements OrfTokenSource {
     private int lastAruAddr;
     /** The token's aru when it last left this node. */
     private int passedAru;
-    /** Consecutive visits on which the aru was unchanged and below the token's seq. */
-    private int aruCount;
     /** The token visits since the last rotation check began. */
     private int visitsSinceCheck;
 
-    /** Time since which the aru has been stalled. */
-    private long aruSinceNs;
 
     private Demand demand = Demand.NONE;
 
@@ -111,6 +99,9 @@ public final class TokenHandler implements OrfTokenSource {
         this.acknowledgements = new Acknowledgements(ring, receiveWindow);
         this.reservations = new ReservationHandler(ring, receiveWindow, sender);
         this.progress = new ProgressTracker(ring, receiveWindow, sender);
+        this.aru = new AruMonitor(ring);
+        this.pacer = new MixedRingPacer(ring, aru);
+        this.retransmitter = new TokenRetransmitter(ring, aru, pacer);
         this.token = new OrfToken(ring.options.arena().allocate(OrfToken.LENGTH_MAX, 8));
         this.control = new Frame(
                 ring.options.arena().allocate(MergeDetectMessage.LENGTH + ExtensionEnvelope.CAPABILITIES_LENGTH, 8));
@@ -124,13 +115,13 @@ public final class TokenHandler implements OrfTokenSource {
     public void beginRing() {
         myTokenSeq = ring.firstSeq() - 1;
         seqUnchanged = 0;
-        aruCount = 0;
+        aru.beginRing();
         reservations.beginRing();
     }
 
     /** Returns false if a member has lacked the same message for more than {@code seqno_unchanged_const} rotations. */
     public boolean isAruAdvancing() {
-        return aruCount <= ring.parameters().seqnoUnchangedConst();
+        return aru.visits() <= ring.parameters().seqnoUnchangedConst();
     }
 
     @Override
@@ -250,7 +241,7 @@ public final class TokenHandler implements OrfTokenSource {
         final boolean holdExpected = isIdle && !sender.hasSentNew() && !(ring.isRep() && isRepairing(retransmitted));
         ring.tokenTimers.arm(nowNs);
         final boolean hasCallback = demand.hasCallback();
-        final VisitEnd end = endVisit(mayPark, isHolder && holdExpected, installs, delayMs(nowNs), nowNs);
+        final VisitEnd end = endVisit(mayPark, isHolder && holdExpected, installs, pacer.delayMs(token, nowNs), nowNs);
         if (installs) {
             // Install only after the token has been passed on, so that delivery to the application does not delay it.
             membership.install(nowNs);
@@ -290,7 +281,7 @@ public final class TokenHandler implements OrfTokenSource {
             ring.trace.retransmitList(token.entrySeq, token.entries);
         }
         final int retransmitted = sender.serveRetransmitList(
-                token, leavesRequestsToPredecessor() ? 0 : allowed, aruCount >= STALLED_VISITS);
+                token, aru.leavesRequestsToPredecessor(token) ? 0 : allowed, aru.isStalled());
         receiveWindow.extendRetransmitList(token);
         sender.sendMessages(token, allowed - retransmitted, retransmitted, nowNs);
         return retransmitted;
@@ -311,18 +302,15 @@ public final class TokenHandler implements OrfTokenSource {
 
     /** Counts a visit that has not advanced the aru, and returns whether this node has missed a message for too long. */
     private boolean hasFailedToReceive(final int aruBefore, final long nowNs) {
-        aruCount = token.aru == aruBefore && token.aruAddr != 0 ? aruCount + 1 : 0;
-        if (aruCount <= 1) {
-            aruSinceNs = nowNs;
-        }
+        aru.onVisit(token, aruBefore, nowNs);
         final TotemParameters p = ring.parameters();
-        final long missingMs = token.aruAddr == ring.myId ? (nowNs - aruSinceNs) / 1_000_000 : 0;
-        if (aruCount > p.failRecvConst() / 2 && missingMs >= p.token() / 2) {
+        final long missingMs = token.aruAddr == ring.myId ? aru.missingMs(nowNs) : 0;
+        if (aru.visits() > p.failRecvConst() / 2 && missingMs >= p.token() / 2) {
             membership.onReceiveStalled(nowNs);
         }
         // Require elapsed time as well as a visit count: a busy ring uses up the visits in a fraction of the token
         // timeout, and no shorter outage may evict a node.
-        return aruCount > p.failRecvConst() && missingMs >= p.token() && membership.endsStalledRing(missingMs, nowNs);
+        return aru.visits() > p.failRecvConst() && missingMs >= p.token() && membership.endsStalledRing(missingMs, nowNs);
     }
 
     /** Returns whether this node needs the token to keep rotating, and to number the messages. */
@@ -333,7 +321,7 @@ public final class TokenHandler implements OrfTokenSource {
                 || reservations.hasRefused()
                 || receiveWindow.isDeliveryBlocked()
                 || token.entries > 0
-                || aruCount >= STALLED_VISITS
+                || aru.isStalled()
                 || ring.timers.isArmed(RingTimers.ROTATION_CHECK) && !isRotationChecked();
     }
 
@@ -347,9 +335,7 @@ public final class TokenHandler implements OrfTokenSource {
             return;
         }
         if (lastToken.state().isPassed()) {
-            if (mayRetransmitEarly()) {
-                ring.lossRecovery.start(nowNs);
-            }
+            retransmitter.awaitToken(nowNs);
         } else {
             final long delayNs = isUrgent ? 0 : ring.lossRecovery.timeoutNs();
             ring.timers.armNoLaterThan(RingTimers.HOLD_RETRANSMIT, delayNs, nowNs);
@@ -359,17 +345,6 @@ public final class TokenHandler implements OrfTokenSource {
     /** Returns whether a rotation has shown that all members have every message that this node knows of. */
     private boolean isConfirmed() {
         return receiveWindow.safeEnd() == receiveWindow.highSeq();
-    }
-
-    /**
-     * Returns whether this node leaves the retransmission requests to the predecessor of the member that stalls the
-     * aru. Normally the first member after the requester serves them, but that path may be dead. The predecessor's path
-     * carries the token. The two take turns, because the predecessor may lack the messages too.
-     */
-    private boolean leavesRequestsToPredecessor() {
-        return ring.offers(ProtocolExtension.FAST_RETRANSMIT)
-                && aruCount / (RETRANSMIT_VISITS / 2) % 2 == 1
-                && token.aruAddr != ring.successor();
     }
 
     public void onPacingTimer(final long nowNs) {
@@ -387,41 +362,6 @@ public final class TokenHandler implements OrfTokenSource {
         return isAruAdvancing()
                 && (retransmitted > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
                         || receiveWindow.isDeliveryBlocked());
-    }
-
-    /**
-     * Returns the token hold time in milliseconds. While a member lacks a message, the hold is a fraction of the time
-     * for which it has been missing. The message is then retransmitted soon after the network recovers, without
-     * exhausting the {@code fail_recv_const} visits first.
-     */
-    private int holdMs(final long nowNs) {
-        final int hold = ring.parameters().hold();
-        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL && ring.hasCMember()
-                ? hold
-                : Math.clamp((nowNs - aruSinceNs) / (RETRANSMIT_VISITS * 1_000_000), 1, hold);
-    }
-
-    /**
-     * Returns how many milliseconds to delay the token to protect a C member that misses a message, or 0. C corosync
-     * leaves the ring after {@code fail_recv_const} visits, however short they were. The first half of them runs at
-     * full speed, and the second half is spread over the token timeout. The schedule is absolute, so the delays of
-     * several Gatun members do not add up.
-     */
-    private int delayMs(final long nowNs) {
-        final TotemParameters p = ring.parameters();
-        final int unpaced = p.failRecvConst() / 2;
-        if (aruCount <= unpaced
-                || aruCount > p.failRecvConst()
-                || token.aruAddr == ring.myId
-                || ring.state() != RingState.OPERATIONAL
-                || !ring.hasCMember()) {
-            return 0;
-        }
-        final long dueMs = (long) p.token() * (aruCount - unpaced) / (p.failRecvConst() - unpaced);
-        return Math.clamp(
-                dueMs - (nowNs - aruSinceNs) / 1_000_000,
-                0,
-                p.hold() / ring.members().size());
     }
 
     private boolean endsRecovery(final boolean holds, final long nowNs) {
@@ -458,7 +398,7 @@ public final class TokenHandler implements OrfTokenSource {
             reservations.park(token);
         }
         if (end.state.isHeld()) {
-            ring.timers.arm(RingTimers.HOLD_RETRANSMIT, end == VisitEnd.DELAY ? delayMs : holdMs(nowNs), nowNs);
+            ring.timers.arm(RingTimers.HOLD_RETRANSMIT, end == VisitEnd.DELAY ? delayMs : aru.holdMs(token, nowNs), nowNs);
         } else if (end == VisitEnd.PACE) {
             ring.timers.armNs(RingTimers.PACING, burstNs, nowNs);
         }
@@ -483,69 +423,27 @@ public final class TokenHandler implements OrfTokenSource {
         return end;
     }
 
-    /**
-     * Starts the loss recovery timer if the token has been passed on and no member is expected to hold it. It also runs
-     * while a member lacks a message, because those holds are short and the ring is waiting.
-     */
     private void timeRotation(final long nowNs) {
-        if (lastToken.state() == TokenState.PASSED && mayRetransmitEarly()) {
-            ring.lossRecovery.startRotation(token.delays, nowNs);
-        } else if (lastToken.state().isPassed() && awaitsRetransmission() && !reservations.isParked()) {
-            ring.lossRecovery.start(nowNs);
-        }
+        retransmitter.timeRotation(token.delays, reservations.isParked(), nowNs);
     }
 
-    /** Returns whether a ring of Gatun nodes has passed a whole rotation without a member getting its next message. */
-    private boolean awaitsRetransmission() {
-        return aruCount > 0 && !ring.hasCMember();
-    }
-
-    /**
-     * With a C member, early retransmissions must not disturb a recovery, or the delays of {@link #delayMs}. They can also
-     * end a burst of loss in one direction only, which splits the ring. That must not happen if both sides would be quorate.
-     */
-    private boolean mayRetransmitEarly() {
-        final boolean mayBeDelayed = aruCount >= ring.parameters().failRecvConst() / 2;
-        return ring.successor() != ring.myId
-                && (!ring.hasCMember()
-                        || ring.state() == RingState.OPERATIONAL
-                                && !mayBeDelayed
-                                && !ring.quorumRule().allowsDisjointQuorums());
-    }
-
-    /**
-     * Called when the loss recovery timer expires. The token is lost, held or just slow, so this node retransmits it,
-     * and requests it if it is waiting for it. The request also starts the timers of members that expected a hold.
-     *
-     * <p>A C representative counts a duplicate as an idle rotation, and would hold the token before the other members
-     * expect that. It gets one only after a request, because the message that follows restarts every count.
-     */
+    /** Called when the loss recovery timer expires. Retransmits the token, and requests it if this node waits for it. */
     public void onTokenLate() {
         if (!lastToken.state().isPassed()) {
             return;
         }
-        final boolean requested = lastToken.state() == TokenState.REQUESTED;
-        ring.network.onLossSuspected();
         // Members that expect the token to be parked run no timer, so only a request makes them retransmit it. The
         // retransmission below changes the stored token's rotations.
         final boolean membersExpectParking =
                 ring.isRep() && reservations.isActive() && lastToken.decodeInto(token) && token.rotations == 0;
-        if (!ring.hasCMember() || ring.successor() != ring.rep() || requested) {
-            lastToken.retransmitEarly();
-        }
         // A stalled ring must keep its holds, or a member would use up its fail_recv_const visits too soon.
         final boolean waits = demand != Demand.NONE
                 || (receiveWindow.isDeliveryBlocked() || receiveWindow.awaitsQuorum()) && isAruAdvancing()
                 || reservations.isParked() && (ring.isRep() || reservations.isOverdue())
-                || membersExpectParking
-                // The request may have missed the representative, whose path from its predecessor carries the token.
-                || requested && !ring.hasCMember() && ring.successor() == ring.rep();
-        // The representative of a mixed ring does not repeat its own request. Each one
-        // would restart the idle count of the C members and suppress their requests.
-        if (waits && (!ring.hasCMember() || !ring.isRep() || !requested)) {
+                || membersExpectParking;
+        if (retransmitter.onTokenLate(waits)) {
             sendHoldCancel();
         }
-        lastToken.expectHold(!waits);
     }
 
     /** Returns whether {@link #doWork} is due. */
@@ -762,14 +660,14 @@ public final class TokenHandler implements OrfTokenSource {
             return;
         }
         if ((state.isHeld() || state == TokenState.PACING) && !blocked) {
-            sendToken(nowNs);
+            retransmitter.send(nowNs);
         }
 
         // Only the first request resets the backoff, or two waiting nodes would keep resetting each other's.
         if (state != TokenState.REQUESTED && lastToken.state().isPassed()) {
             lastToken.enter(TokenState.REQUESTED);
-            if (isInRing() && mayRetransmitEarly()) {
-                ring.lossRecovery.restart(nowNs);
+            if (isInRing()) {
+                retransmitter.onRequest(nowNs);
             }
         }
     }
@@ -832,41 +730,19 @@ public final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    public void onRetransmitTimer(final long nowNs) {
-        if (ring.state() != RingState.GATHER && ring.tokenTimers.becomesOverdue(nowNs)) {
-            ring.network.onTokenOverdue();
-        }
-        ring.transport.discardPendingSends();
-        // The link in use may be dead, or the successor may have removed it, for longer than the token can wait.
-        ring.network.useAllLinks(ring.offers(ProtocolExtension.FAST_RETRANSMIT));
-        sendToken(nowNs);
-        ring.network.useAllLinks(false);
-    }
-
-    private void sendToken(final long nowNs) {
-        if (ring.state() != RingState.GATHER) {
-            lastToken.send();
-            ring.timers.arm(RingTimers.TOKEN_RETRANSMIT, ring.parameters().tokenRetransmit(), nowNs);
-        }
-    }
-
     public void onHoldTimer(final long nowNs) {
         if (holdsParkedToken()) {
             continueVisit(isConfirmed(), nowNs);
         } else if (isInRing() && lastToken.state().isHeld()) {
             lastToken.send();
-            if (awaitsRetransmission()) {
-                ring.lossRecovery.start(nowNs);
-            }
+            retransmitter.awaitRepair(nowNs);
         }
     }
 
     public void onDeferralTimer(final long nowNs) {
         if (lastToken.state() == TokenState.DEFERRED && ring.state() == RingState.OPERATIONAL) {
             lastToken.send();
-            if (mayRetransmitEarly()) {
-                ring.lossRecovery.start(nowNs);
-            }
+            retransmitter.awaitToken(nowNs);
         }
     }
 }
