@@ -1,5 +1,7 @@
 package org.gatun.engine;
 
+import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.ordering.McastSender;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
@@ -235,6 +237,12 @@ final class ArchitectureTest {
             .should()
             .bePrivate();
 
+    private static final ArchRule SEQ_OF_THE_TOKEN_HAS_ONE_WRITER = noClasses()
+            .that()
+            .doNotBelongToAnyOf(McastSender.class, OrfToken.class)
+            .should()
+            .setField(OrfToken.class, "seq");
+
     private static final ArchRule CONFIG_USES_NO_OTHER_PART = noClasses()
             .that()
             .resideInAPackage(CONFIG)
@@ -280,6 +288,7 @@ final class ArchitectureTest {
                 CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT,
                 CORE_HAS_DETERMINISTIC_ITERATION_ORDER,
                 EACH_FIELD_OF_THE_RING_HAS_ONE_WRITER,
+                SEQ_OF_THE_TOKEN_HAS_ONE_WRITER,
                 CONFIG_USES_NO_OTHER_PART,
                 LOG_USES_NO_OTHER_PART,
                 LOGGERS_HAVE_ONE_SOURCE,

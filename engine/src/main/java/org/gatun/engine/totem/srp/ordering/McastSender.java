@@ -213,6 +213,18 @@ public final class McastSender {
         return !waitingTransAck;
     }
 
+    // ---- the token's seq, which only this class assigns
+
+    /** Gives the first token of a ring its seq. */
+    public void beginNumbering(final OrfToken token) {
+        token.seq = ring.firstSeq();
+    }
+
+    /** Moves the token's seq past numbers that were reserved. It never moves back, so no number is assigned twice. */
+    public void advanceSeq(final OrfToken token, final int seq) {
+        token.seq = SequenceNumbers.max(token.seq, seq);
+    }
+
     // ---- the steps of a token visit, in call order
 
     /**

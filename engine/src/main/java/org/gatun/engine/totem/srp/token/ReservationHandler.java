@@ -114,7 +114,9 @@ final class ReservationHandler {
 
     private boolean raiseSeq(final OrfToken token) {
         final boolean raises = token.parked && SequenceNumbers.less(token.seq, receiveWindow.highSeq());
-        token.seq = raises ? receiveWindow.highSeq() : token.seq;
+        if (raises) {
+            sender.advanceSeq(token, receiveWindow.highSeq());
+        }
         return raises;
     }
 
@@ -161,7 +163,7 @@ final class ReservationHandler {
     private void unpark(final OrfToken token, final int rotations) {
         token.rotations = rotations - 1;
         token.parked = false;
-        token.seq = table.end(token.seq);
+        sender.advanceSeq(token, table.end(token.seq));
         state = State.ROTATING;
     }
 

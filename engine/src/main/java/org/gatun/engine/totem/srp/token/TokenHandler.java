@@ -127,7 +127,7 @@ public final class TokenHandler implements OrfTokenSource {
     @Override
     public void originate(final long nowNs) {
         ring.counters.orfTokenTx++;
-        token.seq = ring.firstSeq();
+        sender.beginNumbering(token);
         token.tokenSeq = ring.firstSeq();
         // C corosync starts below the seq, which takes a rotation to correct.
         token.aru = ring.usesFastFormation() ? ring.firstSeq() : ring.firstSeq() - 1;
