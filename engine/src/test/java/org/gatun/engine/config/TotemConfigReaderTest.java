@@ -131,6 +131,8 @@ class TotemConfigReaderTest {
                         50,
                         50,
                         17,
+                        false,
+                        false,
                         5,
                         false,
                         Map.of(1, 1),

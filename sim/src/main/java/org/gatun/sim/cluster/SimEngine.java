@@ -81,7 +81,8 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
         keys = settings.keys();
         trace.limits(
                 settings.totem().parameters().windowSize(),
-                settings.totem().parameters().maxMessages());
+                settings.totem().parameters().maxMessages(),
+                settings.totem().parameters().isMaxMessagesSet());
         transport = newTransport(settings);
         engine = new Engine(settings, this, this, new Closer());
     }

@@ -34,7 +34,7 @@ enum EventKind {
     /** The process adds a retransmit request to the token. The aru is the process's own. */
     ASK("ring", "seq", "aru"),
     /** The flow control limits in effect. */
-    LIMITS("window", "visit"),
+    LIMITS("window", "visit", "parked"),
     /** A client's call to join a group succeeds. */
     JOIN("g"),
     /** A client calls leave. */

@@ -164,11 +164,14 @@ public final class ProcessTrace {
     /**
      * Records the flow control limits, once per incarnation: the maximum number of new and retransmitted messages per
      * token rotation and per visit.
+     *
+     * @param whileParked whether the limit per visit also covers the messages with reserved numbers
      */
-    public void limits(final int rotation, final int visit) {
+    public void limits(final int rotation, final int visit, final boolean whileParked) {
         final TraceEvent event = add(EventKind.LIMITS);
         event.maxPerRotation = rotation;
         event.maxPerVisit = visit;
+        event.parked = whileParked;
     }
 
     /** Records a client's successful call to join a group. */

@@ -39,6 +39,8 @@ final class TokenCheck {
     private int burst = -1;
 
     private int visitMax = Integer.MAX_VALUE;
+    /** Whether {@link #visitMax} applies to all {@link #packets}, and not only to those {@link #withToken}. */
+    private boolean limitsReserved;
 
     TokenCheck(final CheckReport report, final TokenRotationCheck rotations, final boolean hasTokens) {
         this.report = report;
@@ -61,6 +63,7 @@ final class TokenCheck {
                 case ASK -> checkRequest(event);
                 case LIMITS -> {
                     visitMax = event.maxPerVisit;
+                    limitsReserved = event.parked;
                     rotations.window(event.maxPerRotation);
                 }
                 case FAIL -> stop();
@@ -154,7 +157,7 @@ final class TokenCheck {
         }
         if (visitMax != Integer.MAX_VALUE && (holding || token != null && token.ring == event.configuration)) {
             report.exercised(EvsProperty.WINDOWS);
-            if (packets > visitMax) {
+            if (limitsReserved && packets > visitMax) {
                 report.broken(EvsProperty.WINDOWS, packets + " messages from one visit to the next", token, event);
             }
         }
@@ -210,6 +213,9 @@ final class TokenCheck {
     private void endVisit() {
         if (holding) {
             rotations.visit(token, withToken);
+            if (!limitsReserved && withToken > visitMax) {
+                report.broken(EvsProperty.WINDOWS, withToken + " messages in one visit", token);
+            }
         }
         holding = false;
         withToken = 0;

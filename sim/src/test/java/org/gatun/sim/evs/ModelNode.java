@@ -24,7 +24,7 @@ final class ModelNode {
         alive = true;
         ring = null;
         trace.begin(++incarnation);
-        trace.limits(50, 17);
+        trace.limits(50, 17, true);
     }
 
     void enter(final ModelRing next) {

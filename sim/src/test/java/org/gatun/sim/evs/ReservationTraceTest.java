@@ -34,7 +34,7 @@ final class ReservationTraceTest {
     @BeforeEach
     void park() {
         for (final ProcessTrace process : trace.processes()) {
-            process.limits(WINDOW, VISIT);
+            process.limits(WINDOW, VISIT, true);
             process.install(ConfigurationId.regular(RING), 1, 2, 3);
         }
         visit(b, 0, false);

@@ -13,6 +13,8 @@ import org.gatun.engine.config.cmap.TotemNumericOption;
  * @param netMtu the frame size minus two multicast headers (1410 for a netmtu of 1500)
  * @param sendJoin the upper bound of the random delay before a join, or 0 for none
  * @param heartbeatFailuresAllowed the tolerated heartbeat failures, or 0 to disable the heartbeat
+ * @param isWindowSizeSet whether {@code window_size} is configured. Its default does not limit reserved numbers
+ * @param isMaxMessagesSet the same for {@code max_messages}
  * @param votes the configured quorum votes by node id
  * @param tieBreaker which partition votequorum prefers when votes are equal
  */
@@ -35,6 +37,8 @@ public record TotemParameters(
         int maxNetworkDelay,
         int windowSize,
         int maxMessages,
+        boolean isWindowSizeSet,
+        boolean isMaxMessagesSet,
         int missCountConst,
         boolean cancelTokenHoldOnRetransmit,
         Map<Integer, Integer> votes,
@@ -77,6 +81,8 @@ public record TotemParameters(
                 values.clampedValue(TotemNumericOption.MAX_NETWORK_DELAY),
                 Math.min(values.clampedValue(TotemNumericOption.WINDOW_SIZE), MESSAGES_MAX),
                 Math.min(values.clampedValue(TotemNumericOption.MAX_MESSAGES), MESSAGES_MAX),
+                values.isSet(TotemNumericOption.WINDOW_SIZE),
+                values.isSet(TotemNumericOption.MAX_MESSAGES),
                 values.clampedValue(TotemNumericOption.MISS_COUNT_CONST),
                 values.cancelsTokenHoldOnRetransmit(),
                 Map.copyOf(votes),

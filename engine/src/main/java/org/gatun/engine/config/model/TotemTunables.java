@@ -121,6 +121,11 @@ public final class TotemTunables {
         return (int) Math.min(value(number), Integer.MAX_VALUE);
     }
 
+    /** Returns whether an option has been set, even if to its default. */
+    boolean isSet(final TotemNumericOption number) {
+        return types.containsKey(number);
+    }
+
     /** Returns the token timeout in milliseconds, including the token coefficient. */
     public long token() {
         return value(TotemNumericOption.TOKEN);
