@@ -1,7 +1,5 @@
 package org.gatun.engine;
 
-import org.gatun.engine.totem.srp.wire.OrfToken;
-import org.gatun.engine.totem.srp.ordering.McastSender;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
@@ -53,6 +51,8 @@ import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.totem.srp.ordering.McastSender;
+import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.natives.crypto.CryptoProvider;
 import org.gatun.natives.memory.SegmentView;
 import org.junit.jupiter.params.ParameterizedTest;

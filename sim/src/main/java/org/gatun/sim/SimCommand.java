@@ -1,6 +1,5 @@
 package org.gatun.sim;
 
-import org.gatun.sim.run.WriterSimulation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +8,7 @@ import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.SimWorkload;
 import org.gatun.sim.run.LatencySimulation;
 import org.gatun.sim.run.ScalabilitySimulation;
+import org.gatun.sim.run.WriterSimulation;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

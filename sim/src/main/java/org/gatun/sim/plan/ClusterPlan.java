@@ -79,6 +79,10 @@ public final class ClusterPlan implements Cloneable {
     public boolean tokenGrows = true;
     /** The number of token visits after which a node that receives no messages gives up. */
     public int failRecv = FAIL_RECV;
+    /** {@code totem.max_messages}; 0 means the default. */
+    public int maxMessages;
+    /** {@code totem.window_size}; 0 means the default. */
+    public int windowSize;
     /** Where the message and token sequence numbers of each ring begin. */
     public int firstSeq;
     /** Whether half of the rings begin at 0 instead, as does the successor of a real ring that has lived for long. */
@@ -194,6 +198,8 @@ public final class ClusterPlan implements Cloneable {
         addIf(lines, tokenMs > 0, "token: " + tokenMs);
         addIf(lines, !tokenGrows, "token_coefficient: 0");
         addIf(lines, failRecv != FAIL_RECV, "fail_recv_const: " + failRecv);
+        addIf(lines, maxMessages > 0, "max_messages: " + maxMessages);
+        addIf(lines, windowSize > 0, "window_size: " + windowSize);
         if (isKnet()) {
             addKnet(lines, random(1, revision.file()));
         } else {

@@ -1,11 +1,11 @@
 package org.gatun.sim.run;
 
-import org.gatun.sim.network.Datagram;
 import java.util.List;
 import java.util.Locale;
 import org.gatun.sim.cluster.SimCluster;
 import org.gatun.sim.cluster.SimHost;
 import org.gatun.sim.cluster.SimObserver;
+import org.gatun.sim.network.Datagram;
 import org.gatun.sim.plan.ClusterPlan;
 
 /**

@@ -26,6 +26,31 @@ final class LatencySimulationTest {
                 < LatencySimulation.of(nodes, ClusterPlan.Engine.C_STAND_IN).datagrams());
     }
 
+    @ParameterizedTest
+    @CsvSource({"5, 5, 200, 2", "8, 8, 200, 4", "5, 3, 8000, 3", "3, 1, 70000, 2"})
+    void shouldKeepTheLatencyForWritersThatWait(final int nodes, final int writers, final int bytes, final double delays) {
+        final WriterSimulation result = WriterSimulation.of(nodes, ClusterPlan.Engine.GATUN, writers, bytes);
+        assertEquals(delays, result.delays(), delays / 10.0, result::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"32, 1, 8000, 2", "32, 32, 200, 4", "8, 1, 128000, 2.2"})
+    @Tag("full")
+    void shouldKeepThatLatencyInLargerRuns(final int nodes, final int writers, final int bytes, final double delays) {
+        shouldKeepTheLatencyForWritersThatWait(nodes, writers, bytes, delays);
+    }
+
+    /** Either limit allows each of the eight writers about one message in a rotation of eight delays. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "0, 8"})
+    void shouldApplyAConfiguredLimitToReservedNumbers(final int maxMessages, final int windowSize) {
+        final ClusterPlan plan = new ClusterPlan(1, 8);
+        plan.maxMessages = maxMessages;
+        plan.windowSize = windowSize;
+        final WriterSimulation result = WriterSimulation.of(plan, 8, 200);
+        assertTrue(result.delays() > 7, result::toString);
+    }
+
     @Test
     @Tag("full")
     void shouldReachAllNodesOfTheLargestRingWithinFiveDelays() {

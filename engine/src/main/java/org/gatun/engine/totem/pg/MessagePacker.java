@@ -157,7 +157,11 @@ final class MessagePacker {
         for (int i = 0; i < count; i++) {
             view.putShort(payload + PacketFormat.HEADER_LENGTH + (long) BYTES_OF_LENGTH * i, (short) lengths[i]);
         }
-        queue.add(frame, safe);
+        if (continuation != 0 && count == 1) {
+            queue.addFragment(frame, safe);
+        } else {
+            queue.add(frame, safe);
+        }
         frame = null;
         safe = messageIsSafe;
         continuation = fragmented;

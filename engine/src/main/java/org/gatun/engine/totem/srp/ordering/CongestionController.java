@@ -1,5 +1,6 @@
 package org.gatun.engine.totem.srp.ordering;
 
+import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.state.RoundTripEstimator;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
@@ -19,6 +20,9 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
  *   <li><b>Pacing</b> (RFC 9002, 7.7). On a plateau, one burst per visit would leave the link idle until the token
  *       returns, so a visit may have several. The token follows the data through the queue, so the time by which a
  *       visit lengthens the rotation gives the rate at which the queue drains.
+ *   <li><b>Reservations.</b> A writer waits only for a quorum, so it can outrun a slow member, and a parked token has no
+ *       empty rotations to compare with. The target is therefore absolute: the token must follow the first reserved frame
+ *       within a fixed share of its timeout, or the window shrinks in proportion.
  *   <li><b>Stalls.</b> A token that a C member loses is late by a fixed timer, whatever was sent. Such a ring loses
  *       time per rotation, so after a stall the window ignores plateaus, doubles despite losses, and has a longer
  *       target.
@@ -44,6 +48,15 @@ final class CongestionController {
     private static final int PLATEAU_VISITS = Long.SIZE - 8;
     /** Random loss of 5 % starts a run of this length at one message in 160,000. */
     static final int TAIL_DROP_RUN = 4;
+
+    /**
+     * The target for reserved frames is {@code token_retransmit} divided by this, about a thirtieth of the token timeout. The
+     * window can double twice before a token shows the queue, which then stays within the supported eighth.
+     */
+    private static final int RESERVED_TARGET_DIVISOR = 8;
+
+    /** The time that a byte takes at 10 Mbit/s, the slowest supported port. */
+    private static final int SLOWEST_NS_PER_BYTE = 800;
 
     private final int frameLength;
     private final RoundTripEstimator rotations;
@@ -73,6 +86,9 @@ final class CongestionController {
     private int sentBytes;
     /** The limit of {@link #sentBytes}, or 0 during a probe. */
     private int allowedBytes;
+
+    private boolean hasSentReserved;
+    private long firstReservedNs;
     /** Whether the window has refused a frame. */
     private boolean isLimited;
 
@@ -178,8 +194,10 @@ final class CongestionController {
         final double maxGain = !isLimited ? 1 : losses != 0 && stalls == 0 ? CAUTIOUS_GAIN : 2;
         // A hold is no queueing delay, so an idle ring keeps the window that has passed (RFC 7661).
         final double minGain = mayHaveBeenHeld || wasDelayed ? 1 : 0.5;
-        final int scaled = (int) (window * Math.clamp(targetNs / elapsedNs, minGain, maxGain));
-        final long ceiling = plateauVisits > 0 && stalls == 0 ? plateauBytes : (long) maxMessages * frameLength;
+        final int scaled =
+                (int) Math.min(reservedLimit(nowNs), window * Math.clamp(targetNs / elapsedNs, minGain, maxGain));
+        hasSentReserved = false;
+        final long ceiling = plateauVisits > 0 && stalls == 0 ? plateauBytes : (long) maxMessages * FramePool.FRAME_MAX;
         window = (int) Math.max((long) maxMessages * PACKET, Math.min(scaled, Math.min(receiveBufferBytes, ceiling)));
         // A sender that stays far below the minimum window adds little to a rotation, and a probe would only delay it.
         final boolean wasProbing = allowedBytes == 0;
@@ -192,6 +210,15 @@ final class CongestionController {
         visitNs = nowNs;
         sentBytes = 0;
         isLimited = false;
+    }
+
+    /**
+     * Returns the largest window after reserved frames. A port may slow down at any time, so the slowest one must also pass
+     * the window within half of {@code token_retransmit}.
+     */
+    private double reservedLimit(final long nowNs) {
+        final double gain = (double) stallNs / RESERVED_TARGET_DIVISOR / Math.max(1, nowNs - firstReservedNs);
+        return hasSentReserved ? Math.min(window * gain, stallNs / 2.0 / SLOWEST_NS_PER_BYTE) : Double.MAX_VALUE;
     }
 
     /**
@@ -255,6 +282,17 @@ final class CongestionController {
     void beginBurst() {
         allowedBytes = Math.max(allowedBytes, sentBytes) + window / 2;
         isLimited = false;
+    }
+
+    /** Returns the bytes that may be sent from one visit to the next. */
+    int window() {
+        return window;
+    }
+
+    /** Records that a frame has been sent with a reserved number. */
+    void onReserved(final long nowNs) {
+        firstReservedNs = hasSentReserved ? firstReservedNs : nowNs;
+        hasSentReserved = true;
     }
 
     /** Returns whether a member has missed a message of a recent visit. */

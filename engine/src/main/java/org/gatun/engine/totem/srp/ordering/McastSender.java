@@ -149,6 +149,8 @@ public final class McastSender {
     public final class SendQueue {
         private final ArrayDeque<PooledFrame> packets = new ArrayDeque<>(capacity);
         private int bytes;
+        /** Whether a packet has begun another message since the queue was last empty. */
+        private boolean hasSeveralMessages;
 
         /**
          * Returns how many more frames clients may queue. A synchronisation ignores the budget of the frame pool, which
@@ -168,6 +170,13 @@ public final class McastSender {
 
         /** Queues a claimed frame, and takes ownership. A safe one is delivered only once all members have it. */
         public void add(final PooledFrame frame, final boolean isSafe) {
+            hasSeveralMessages = true;
+            addFragment(frame, isSafe);
+        }
+
+        /** Like {@link #add}, for a packet that only continues the message of the previous one. */
+        public void addFragment(final PooledFrame frame, final boolean isSafe) {
+            hasSeveralMessages &= !packets.isEmpty();
             final int guarantee = isSafe ? McastMessage.SAFE : McastMessage.AGREED;
             McastMessage.write(frame, TotemHeader.NOT_ENCAPSULATED, ring.myId, guarantee);
             frame.setQueuedAfterNs(ring.counters.lastTokenRxNs);
@@ -421,6 +430,7 @@ public final class McastSender {
 
     /**
      * Multicasts the next queued message with a reserved number. For flow control, that continues the last visit.
+     * The congestion window limits it, and so does {@code max_messages} if a limit is configured or this node is busy.
      *
      * @return false if nothing is queued, or flow control allows no more
      */
@@ -428,18 +438,23 @@ public final class McastSender {
         check(ring.state() == RingState.OPERATIONAL, "reservations end with their ring");
         check(!receiveWindow.hasReceived(seq), "a reserved number is used once");
         final int restartLength = nextRestartLength();
-        final boolean isAllowed =
-                isFurtherPart || trc + sentReserved < ring.parameters().maxMessages();
+        final boolean isCounted =
+                ring.parameters().isMaxMessagesSet() || ring.parameters().isWindowSizeSet() || isBusy();
+        final boolean isAllowed = isFurtherPart
+                || !isCounted
+                || trc + sentReserved < ring.parameters().maxMessages();
         final PooledFrame frame = isAllowed && receiveWindow.isInWindow(seq) ? nextFrame(restartLength) : null;
         if (frame == null) {
             return false;
         }
         final boolean isForAll = ring.members().size() <= ACKNOWLEDGE_TO_ALL_MAX
                 && !receiveWindow.acknowledgements.isQuorumWithAnyOther();
-        multicastNew(
-                frame, seq, isForAll ? McastMessage.ACKNOWLEDGE_TO_ALL : McastMessage.ACKNOWLEDGE_TO_SENDER, nowNs);
+        final int request = isForAll ? McastMessage.ACKNOWLEDGE_TO_ALL : McastMessage.ACKNOWLEDGE_TO_SENDER;
+        // The acknowledgement of the last frame covers the others.
+        multicastNew(frame, seq, !hasBacklog() ? request : 0, nowNs);
         sentReserved += isFurtherPart ? 0 : 1;
         isFurtherPart = restartLength == 0 && isSplitting();
+        congestion.onReserved(nowNs);
         ring.counters.reservedFrames++;
         return true;
     }
@@ -506,16 +521,32 @@ public final class McastSender {
         return !sendQueue().packets.isEmpty() || nextRestartLength() > 0;
     }
 
-    /** Returns whether more than one packet waits to be sent, or the services are synchronising. */
+    /**
+     * Returns whether the services are synchronising, or several packets wait to be sent. Those of a single message do not
+     * count if the congestion window allows them at once.
+     */
     public boolean isBusy() {
-        return waitingTransAck || sendQueue().packets.size() > 1;
+        final SendQueue queue = sendQueue();
+        return waitingTransAck
+                || queue.packets.size() > 1 && (queue.hasSeveralMessages || queuedBytes() > congestion.window());
+    }
+
+    /** Estimates the length of the queued packets. All but the last are usually full. */
+    private int queuedBytes() {
+        final ArrayDeque<PooledFrame> packets = sendQueue().packets;
+        return packets.isEmpty()
+                ? 0
+                : (packets.size() - 1) * packets.getFirst().length()
+                        + packets.getLast().length();
     }
 
     /** Returns an estimate of the sequence numbers that the queued packets need. */
     public int queuedFrames() {
         final Frame first = sendQueue().peek();
         final int length = first == null ? 0 : first.length();
-        return sendQueue().packets.size() + Math.max(0, length - McastMessage.LENGTH - 1) / maxPartLength(length);
+        final int partLength = maxPartLength(length);
+        final int bytes = isBusy() ? length : queuedBytes();
+        return sendQueue().packets.size() + (length - McastMessage.LENGTH > partLength ? bytes / partLength : 0);
     }
 
     /**

@@ -17,7 +17,7 @@ package org.gatun.engine.totem.srp.state;
  *  any unsent     HOLD_EXPECTED  a token that has waited is sent: hold cancel, a timer, or the key is loaded
  *  PASSED         HOLD_EXPECTED  the ring is idle, or the token is late and this node does not wait for it
  *  HOLD_EXPECTED  PASSED         this node sends a hold cancel
- *  any passed     REQUESTED      a hold cancel of any member arrives, or a request that has overtaken the token
+ *  any passed     REQUESTED      a hold cancel of any member arrives
  * </pre>
  */
 public enum TokenState {

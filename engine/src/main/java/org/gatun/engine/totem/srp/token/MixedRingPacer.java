@@ -37,6 +37,7 @@ final class MixedRingPacer {
             return 0;
         }
         final long dueMs = (long) p.token() * (aru.visits() - unpaced) / (p.failRecvConst() - unpaced);
-        return Math.clamp(dueMs - aru.missingMs(nowNs), 0, p.hold() / ring.members().size());
+        return Math.clamp(
+                dueMs - aru.missingMs(nowNs), 0, p.hold() / ring.members().size());
     }
 }

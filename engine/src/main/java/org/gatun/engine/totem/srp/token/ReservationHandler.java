@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp.token;
 
+import java.util.Arrays;
+import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.RingContext;
@@ -8,6 +10,7 @@ import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.McastMessage;
+import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.ReservationTable;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
@@ -27,8 +30,11 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
  *  PARKED    no visit for two probe timeouts after a message or request OVERDUE
  * </pre>
  *
- * A request and a grant are {@link ExtensionEnvelope}s whose body starts with the ring id (u32 rep, u64 seq). It is
- * followed by the u32 count of numbers wanted, or by the whole {@link ReservationTable}. Each token carries that table
+ * <p>Only the representative adds numbers to the table, and only at its end, so no number has two owners. A request
+ * that it cannot serve yet waits until the token is parked and the table has space, or else is left to the token.
+ *
+ * <p>A request and a grant are {@link ExtensionEnvelope}s whose body starts with the ring id (u32 rep, u64 seq). It is
+ * followed by the i32 count of numbers wanted, negated by a busy sender, or by the whole {@link ReservationTable}. Each token carries that table
  * too, so no grant needs an acknowledgement. Confined to the ring thread; does not allocate.
  */
 final class ReservationHandler {
@@ -49,6 +55,9 @@ final class ReservationHandler {
     /** The {@link #credit} after a request has been refused. */
     private static final int REFUSED = -1;
 
+    /** The numbers for one visit if {@code window_size} is not set. Those of several visits must fit the receive window. */
+    private static final int NUMBERS_MAX = SortQueue.SIZE / 8;
+
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
     private final McastSender sender;
@@ -59,6 +68,15 @@ final class ReservationHandler {
     private final ReservationTable received = new ReservationTable();
 
     private final Frame control;
+    /** The numbers that each member has requested and not been granted yet, by its position in the ring. */
+    private final int[] requested = new int[NodeSet.MAX];
+
+    private boolean hasRequests;
+    /** The position of the member whose waiting request was considered last. */
+    private int lastServed;
+    /** The numbers that the present owners have proved to need ahead of time, or 0. */
+    private int demand;
+
     private State state = State.ROTATING;
     /** The visits and timeouts since this node last sent, at which a message was waiting for a number. */
     private int unservedVisits;
@@ -76,6 +94,7 @@ final class ReservationHandler {
         state = State.ROTATING;
         table.clear();
         policy.clear();
+        clearRequests();
     }
 
     /** Returns whether this node expects its next sequence number from a reservation. */
@@ -135,7 +154,7 @@ final class ReservationHandler {
             // Only the representative can time a parked token.
             ring.lossRecovery.estimator.addSample(token.rotationUs * 1000L);
         }
-        credit = ring.parameters().windowSize();
+        credit = ring.parameters().isWindowSizeSet() ? ring.parameters().windowSize() : NUMBERS_MAX;
         adopt(token.reservations);
         // One visit may overtake a grant. A second one shows that requests do not reach the representative.
         unservedVisits = token.parked && sender.hasBacklog() ? unservedVisits + 1 : 0;
@@ -171,6 +190,7 @@ final class ReservationHandler {
     void park(final OrfToken token) {
         token.parked = true;
         state = State.PARKED;
+        serveRequests();
         updateOwners();
     }
 
@@ -178,6 +198,10 @@ final class ReservationHandler {
     void endVisit(final OrfToken token, final boolean isSent, final long nowNs) {
         skipUnused(nowNs);
         table.prune(receiveWindow.aru());
+        if (!token.parked) {
+            // The token serves them.
+            clearRequests();
+        }
         if (ring.isRep()) {
             token.rotationUs = token.parked ? ring.lossRecovery.sampleUs() : 0;
             // Only a token that is sent tells the owners of the new numbers, so a held one extends nothing.
@@ -206,22 +230,29 @@ final class ReservationHandler {
         }
         awaitConfirmation(nowNs);
         if (ring.isRep()) {
-            grant(ring.myId, sender.queuedFrames());
+            grant(ring.myId, wanted());
         }
         final boolean hasSent = useNumbers(nowNs);
+        while (ring.isRep() && sender.hasBacklog() && grant(ring.myId, wanted())) {
+            useNumbers(nowNs);
+        }
         if (hasSent) {
             unservedVisits = 0;
             onSender(ring.myId);
         }
         if (sender.hasBacklog() && !ring.isRep() && !hasNumber(ring.myId)) {
             ring.beginFrame(control, ExtensionEnvelope.RESERVATION_REQUEST);
-            control.putInt(CONTENT, sender.queuedFrames());
+            control.putInt(CONTENT, wanted());
             ring.transport.sendToken(ring.rep(), control.segment(), 0, CONTENT + Integer.BYTES);
             ring.transport.flush();
             ring.counters.reservationRequests++;
             return true;
         }
         return !sender.hasBacklog();
+    }
+
+    private int wanted() {
+        return sender.isBusy() ? -sender.queuedFrames() : sender.queuedFrames();
     }
 
     /** Sends with the lowest unused numbers, which keeps this node's messages in order. Returns whether any was sent. */
@@ -297,7 +328,10 @@ final class ReservationHandler {
             return false;
         }
         table.prune(receiveWindow.aru());
-        if (!McastMessage.isSkip(frame)) {
+        serveRequests();
+        // The frames of a long message count as one.
+        final int requests = McastMessage.ACKNOWLEDGE_TO_SENDER | McastMessage.ACKNOWLEDGE_TO_ALL;
+        if (McastMessage.isUniform(frame) ? McastMessage.hasFlag(frame, requests) : !McastMessage.isSkip(frame)) {
             onSender(McastMessage.systemFrom(frame));
         }
         return isParked() || table.size() > 0;
@@ -342,31 +376,75 @@ final class ReservationHandler {
                 && ring.members().contains(frame.nodeId());
     }
 
-    /** Serves a valid request while the token is parked. */
+    /** Serves a valid request. One that has overtaken the token, or finds the table full, waits. */
     void onRequest(final Frame frame) {
-        if (!grant(frame.nodeId(), frame.getInt(CONTENT))) {
+        if (isParked() && hasNumber(frame.nodeId())) {
             // The requester may have missed its grant.
             sendGrant(frame.nodeId());
+        } else {
+            requested[ring.members().indexOf(frame.nodeId())] = frame.getInt(CONTENT);
+            hasRequests = true;
+            serveRequests();
+        }
+    }
+
+    /** Serves the waiting requests round robin, and leaves the last entry of the table to this node. */
+    private void serveRequests() {
+        if (!hasRequests || !isParked()) {
+            return;
+        }
+        table.prune(receiveWindow.aru());
+        for (int i = 0; i < ring.members().size(); i++) {
+            // Many senders must not burst at once, so a window of requested numbers is in flight.
+            final int inFlight = table.end(receiveWindow.aru()) - receiveWindow.aru();
+            if (table.remaining() <= 1
+                    || table.size() > 1
+                            && policy.ownerCount() == 0
+                            && inFlight >= ring.parameters().windowSize()) {
+                return;
+            }
+            lastServed = (lastServed + 1) % ring.members().size();
+            if (requested[lastServed] != 0) {
+                grant(ring.members().get(lastServed), requested[lastServed]);
+                requested[lastServed] = 0;
+            }
+        }
+        hasRequests = false;
+    }
+
+    private void clearRequests() {
+        if (hasRequests) {
+            Arrays.fill(requested, 0);
+            hasRequests = false;
         }
     }
 
     /** Reserves numbers for a node unless it has some, or the load calls for the token. Returns whether it did. */
-    private boolean grant(final int nodeId, final int count) {
+    private boolean grant(final int nodeId, final int wanted) {
+        final int count = Math.clamp(Math.abs((long) wanted), 1, maxRangeLength());
+        if (wanted < 0) {
+            // A busy sender needs the token, which must not wait behind more than a window.
+            credit = Math.min(credit, ring.parameters().windowSize());
+        }
         table.prune(receiveWindow.aru());
         if (hasNumber(nodeId)) {
             return false;
         }
         // A refused node must own the next reservation, which may again take all the credit.
         policy.onRequest(nodeId);
-        if (table.isFull() || credit <= 0) {
+        if (table.remaining() == 0 || credit <= 0) {
             credit = REFUSED;
             return false;
         }
         if (policy.ownerCount() == 0) {
-            reserve(Math.clamp(count, 1, rangeLength()), 1);
-        } else if (hasPreferredOwners()) {
-            extend();
-            announce(rangeLength());
+            reserve(count, 1);
+            return true;
+        }
+        // The table is empty if a long message has used up the last range.
+        final boolean hasRunOut = hasPreferredOwners() || table.size() == 0 && count > 1;
+        demand = wanted < 0 ? 0 : count * policy.ownerCount() + (hasRunOut ? 2 * rangeLength() : 0);
+        if (hasPreferredOwners()) {
+            announce(extend());
         } else {
             reserve(rangeLength(), policy.ownerCount());
         }
@@ -382,10 +460,20 @@ final class ReservationHandler {
         }
     }
 
-    /** Changes the owners if the policy prefers others, but only after the previous change has completed. */
+    /**
+     * Extends a reservation that is half used, so that its owners need not wait for numbers. Changes the owners if the
+     * policy prefers others, but only after the previous change has completed.
+     */
     private void updateOwners() {
         table.prune(receiveWindow.aru());
-        if (table.size() <= 1 && credit > 0 && policy.ownerCount() > 0 && !hasPreferredOwners()) {
+        if (credit <= 0 || policy.ownerCount() == 0) {
+            return;
+        }
+        if (hasPreferredOwners()) {
+            if (table.last(table.size() - 1) - receiveWindow.highSeq() < rangeLength() / 2) {
+                announce(extend());
+            }
+        } else if (table.size() <= 1) {
             reserve(rangeLength(), policy.ownerCount());
         }
     }
@@ -400,9 +488,17 @@ final class ReservationHandler {
         return isSame;
     }
 
-    /** A range is one flow control window, within what every owner can skip with one frame. */
+    /** A range is one flow control window, unless its owners have run out of that. Unused numbers cost skips. */
     private int rangeLength() {
-        return Math.clamp(ring.parameters().windowSize(), ReservationTable.OWNERS_MAX, McastMessage.SKIP_MAX);
+        return Math.clamp(
+                Math.max(demand, ring.parameters().windowSize()), ReservationTable.OWNERS_MAX, maxRangeLength());
+    }
+
+    /** An owner must be able to skip a range with one frame. */
+    private int maxRangeLength() {
+        return ring.parameters().isWindowSizeSet()
+                ? Math.clamp(ring.parameters().windowSize(), ReservationTable.OWNERS_MAX, McastMessage.SKIP_MAX)
+                : McastMessage.SKIP_MAX;
     }
 
     private void reserve(final int length, final int ownerCount) {
@@ -411,19 +507,21 @@ final class ReservationHandler {
         announce(length);
     }
 
-    private void extend() {
+    /** Extends the final reservation to one range beyond the numbers in use, and returns by how many numbers. */
+    private int extend() {
+        final int last = table.last(table.size() - 1);
         table.extend(SequenceNumbers.max(receiveWindow.highSeq(), table.first(table.size() - 1) - 1) + rangeLength());
+        return table.last(table.size() - 1) - last;
     }
 
     /** Charges new numbers to the credit, and sends the table to their owners and to those of the previous reservation. */
     private void announce(final int length) {
         final int latest = table.size() - 1;
-        credit = Math.max(
-                0,
-                credit
-                        - Math.min(
-                                length,
-                                table.ownerCount(latest) * ring.parameters().maxMessages()));
+        // Where window_size applies, so does max_messages.
+        final int usable = credit <= ring.parameters().windowSize()
+                ? Math.min(length, table.ownerCount(latest) * ring.parameters().maxMessages())
+                : length;
+        credit = Math.max(0, credit - usable);
         for (int entry = latest; entry >= Math.max(0, latest - 1); entry--) {
             for (int position = 0; position < table.ownerCount(entry); position++) {
                 final int owner = table.owner(entry, position);

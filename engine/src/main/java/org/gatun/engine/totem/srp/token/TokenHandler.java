@@ -81,7 +81,6 @@ public final class TokenHandler implements OrfTokenSource {
     /** The token visits since the last rotation check began. */
     private int visitsSinceCheck;
 
-
     private Demand demand = Demand.NONE;
 
     public TokenHandler(
@@ -310,7 +309,9 @@ public final class TokenHandler implements OrfTokenSource {
         }
         // Require elapsed time as well as a visit count: a busy ring uses up the visits in a fraction of the token
         // timeout, and no shorter outage may evict a node.
-        return aru.visits() > p.failRecvConst() && missingMs >= p.token() && membership.endsStalledRing(missingMs, nowNs);
+        return aru.visits() > p.failRecvConst()
+                && missingMs >= p.token()
+                && membership.endsStalledRing(missingMs, nowNs);
     }
 
     /** Returns whether this node needs the token to keep rotating, and to number the messages. */
@@ -398,7 +399,8 @@ public final class TokenHandler implements OrfTokenSource {
             reservations.park(token);
         }
         if (end.state.isHeld()) {
-            ring.timers.arm(RingTimers.HOLD_RETRANSMIT, end == VisitEnd.DELAY ? delayMs : aru.holdMs(token, nowNs), nowNs);
+            ring.timers.arm(
+                    RingTimers.HOLD_RETRANSMIT, end == VisitEnd.DELAY ? delayMs : aru.holdMs(token, nowNs), nowNs);
         } else if (end == VisitEnd.PACE) {
             ring.timers.armNs(RingTimers.PACING, burstNs, nowNs);
         }
@@ -611,12 +613,9 @@ public final class TokenHandler implements OrfTokenSource {
         if (!reservations.isRequest(frame)) {
             return;
         }
+        reservations.onRequest(frame);
         if (reservations.isParked()) {
-            reservations.onRequest(frame);
             skipAndDeliver(nowNs);
-        } else if (lastToken.state().isPassed()) {
-            // The request has overtaken the token, which must make another rotation.
-            lastToken.enter(TokenState.REQUESTED);
         }
     }
 

@@ -39,8 +39,9 @@ public final class ReservationTable {
         return size;
     }
 
-    public boolean isFull() {
-        return size == ENTRIES_MAX;
+    /** Returns how many more entries fit. */
+    public int remaining() {
+        return ENTRIES_MAX - size;
     }
 
     public void clear() {
