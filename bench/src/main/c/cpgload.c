@@ -1,7 +1,8 @@
 /* Load generator for a CPG group. It uses only the public libcpg, so the same binary measures every engine.
  *
- *   cpgload own  GROUP SIZE WARM SECONDS [PAUSE]
- *       one message in flight: latency from cpg_mcast_joined() to self-delivery
+ *   cpgload own  GROUP SIZE WARM SECONDS [PAUSE [NODES]]
+ *       one message in flight: latency from cpg_mcast_joined() to self-delivery; with NODES, it starts when the group
+ *       has that many members, and runs until killed
  *   cpgload trip GROUP SIZE WARM SECONDS [PAUSE]
  *       one message in flight: round trip via the echo process on another node
  *   cpgload open GROUP SIZE WARM SECONDS INTERVAL
@@ -240,7 +241,7 @@ static void latency(enum kind kind, size_t size, double warm, double seconds, un
 {
 	const uint64_t *last = kind == OWN ? &last_own : &last_reply;
 	const uint64_t start = now_ns() + (uint64_t)(warm * 1e9), end = start + (uint64_t)(seconds * 1e9);
-	uint64_t index = 0, retries = 0, from, to;
+	uint64_t index = 0, retries = 0, warmed = start, from, to;
 	do {
 		if (pause)
 			usleep(pause);
@@ -254,8 +255,10 @@ static void latency(enum kind kind, size_t size, double warm, double seconds, un
 		to = now_ns();
 		if (from >= start)
 			record(to - from);
+		else
+			warmed = to;
 	} while (to < end || samples.count == 0);
-	report(start, retries);
+	report(warmed, retries);
 }
 
 /* Avoids coordinated omission: a stall delays every message scheduled during it, and all of them are counted. */

@@ -9,6 +9,7 @@ import org.gatun.bench.compare.NetworkBenchmark;
 import org.gatun.bench.compare.NetworkScenario;
 import org.gatun.bench.compare.ScalabilityBenchmark;
 import org.gatun.bench.compare.SingleSenderBenchmark;
+import org.gatun.bench.compare.WritersBenchmark;
 import org.gatun.bench.micro.MicrobenchmarkCommand;
 import org.gatun.bench.stress.Stress;
 import picocli.CommandLine;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             SingleSenderBenchmark.class,
             NetworkBenchmark.class,
+            WritersBenchmark.class,
             HopBenchmark.class,
             FailoverBenchmark.class,
             ScalabilityBenchmark.class,

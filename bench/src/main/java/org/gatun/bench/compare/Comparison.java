@@ -44,7 +44,8 @@ abstract class Comparison implements Callable<Integer> {
                 "What to measure: ${COMPLETION-CANDIDATES}.",
                 "TUNED is C corosync with short retransmission timers and small frames. MIXED alternates C corosync and "
                         + "Gatun nodes. JGROUPS is a library inside the load programs, without IPC, encryption or real-time "
-                        + "priority; its CPU time and memory include theirs."
+                        + "priority; its CPU time and memory include theirs. LARGE_WINDOW is C corosync with "
+                        + "window_size 1000 and max_messages 200."
             })
     List<Contender> contenders;
 
@@ -62,7 +63,7 @@ abstract class Comparison implements Callable<Integer> {
                     "JVM options for the Java programs on the nodes, except engines, such as -XX:TieredStopAtLevel=1.")
     List<String> jvmOptions = List.of();
 
-    @Option(names = "--rounds", description = "Number of rounds; each starts new rings.")
+    @Option(names = "--rounds", description = "Number of rounds.")
     int rounds;
 
     @Option(
@@ -99,6 +100,13 @@ abstract class Comparison implements Callable<Integer> {
     /** Measures the contenders in the given order, and passes the values to {@link #add}. Rounds start at 1. */
     abstract void measure(int round, List<Contender> order);
 
+    /** Calls {@link #measure} for each round. A command that keeps its rings across rounds wraps this method. */
+    void measureRounds() {
+        for (int round = 1; round <= rounds; round++) {
+            measure(round, round % 2 == 1 ? contenders : contenders.reversed());
+        }
+    }
+
     /** Returns whether this command can measure a contender. */
     boolean supports(final Contender contender) {
         return contender != Contender.EMBEDDED && contender != Contender.ZOOKEEPER && contender != Contender.ETCD;
@@ -107,6 +115,11 @@ abstract class Comparison implements Callable<Integer> {
     /** Returns the file that receives the values of each run. */
     Path csv() {
         return CheckoutPaths.work("bench").resolve(spec.name() + ".csv");
+    }
+
+    /** Returns the file for the values behind a plot. */
+    static Path csvOf(final Path plot) {
+        return Path.of(plot.toString().replaceFirst("([.]svg)?$", ".csv"));
     }
 
     /** Presents the results of all rounds. */
@@ -146,9 +159,7 @@ abstract class Comparison implements Callable<Integer> {
                 new ArrayList<>());
         save();
         System.out.println("writing " + csv());
-        for (int round = 1; round <= rounds; round++) {
-            measure(round, round % 2 == 1 ? contenders : contenders.reversed());
-        }
+        measureRounds();
         System.out.println();
     }
 

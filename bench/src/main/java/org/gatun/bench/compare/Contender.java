@@ -17,6 +17,8 @@ enum Contender {
     MIXED("mixed ring", "CG"),
     /** Another build of Gatun; see {@code --baseline}. */
     BASELINE("Gatun, baseline", "G"),
+    /** C corosync with limits of flow control that let it send more in each rotation. */
+    LARGE_WINDOW("C corosync, large window", "C"),
     /** The engine of this checkout inside each replica's process. Only a {@link ThreeNodeComparison} supports it. */
     EMBEDDED("Gatun, embedded", "G"),
     /** ZooKeeper servers with Curator clients. Only {@link CoordinationBenchmark} supports it. */
@@ -46,7 +48,11 @@ enum Contender {
 
     /** Returns this contender's additional lines for the totem section. */
     List<String> totemLines() {
-        return this == TUNED ? LOSSY_NETWORK_TUNING : List.of();
+        return switch (this) {
+            case TUNED -> LOSSY_NETWORK_TUNING;
+            case LARGE_WINDOW -> List.of("window_size: 1000", "max_messages: 200");
+            default -> List.of();
+        };
     }
 
     String text() {

@@ -15,6 +15,8 @@ enum Metric {
     MAX_US(Kind.OTHER),
     MB_PER_S(Kind.THROUGHPUT),
     MESSAGES_PER_S(Kind.THROUGHPUT),
+    /** The sum of all writers, each of which waits for the delivery of its message. */
+    WRITES_PER_S(Kind.THROUGHPUT),
     COMMITS_PER_S(Kind.THROUGHPUT),
     /** The CPU time of all engines together. */
     CPU_US_PER_MESSAGE(Kind.OTHER),

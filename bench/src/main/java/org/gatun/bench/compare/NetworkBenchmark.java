@@ -88,14 +88,14 @@ public final class NetworkBenchmark extends Comparison {
 
     @Override
     Path csv() {
-        return report == null ? super.csv() : Path.of(report.toString().replaceFirst("([.]svg)?$", ".csv"));
+        return report == null ? super.csv() : csvOf(report);
     }
 
     @Override
     void report(final Results all) {
         System.out.print(all.table(row -> NetworkScenario.parse(row).heading()));
         if (report != null) {
-            NetworkPlot.write(report, all);
+            NetworkPlot.write(report, NetworkPlot.charts(all));
         }
     }
 
@@ -156,7 +156,7 @@ public final class NetworkBenchmark extends Comparison {
     }
 
     /** Returns the most membership changes that any node has seen. */
-    private static double changes(final List<Long> before, final List<Long> after) {
+    static double changes(final List<Long> before, final List<Long> after) {
         return IntStream.range(0, before.size())
                 .mapToDouble(node -> after.get(node) - before.get(node))
                 .max()

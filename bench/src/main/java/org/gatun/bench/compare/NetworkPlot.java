@@ -13,7 +13,6 @@ import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -24,18 +23,21 @@ import org.apache.batik.svggen.SVGGraphics2D;
 import org.jfree.chart.JFreeChart;
 import org.jfree.chart.axis.CategoryAxis;
 import org.jfree.chart.axis.LogAxis;
+import org.jfree.chart.axis.NumberAxis;
 import org.jfree.chart.axis.NumberTickUnit;
+import org.jfree.chart.axis.ValueAxis;
 import org.jfree.chart.plot.CategoryPlot;
 import org.jfree.chart.plot.CombinedRangeCategoryPlot;
 import org.jfree.chart.renderer.category.LineAndShapeRenderer;
 import org.jfree.chart.title.TextTitle;
 import org.jfree.chart.ui.RectangleEdge;
+import org.jfree.data.Range;
 import org.jfree.data.category.DefaultCategoryDataset;
 import org.w3c.dom.Element;
 
 /**
- * Draws latency against the number of nodes and against loss, as SVG line charts with a logarithmic axis. Text
- * layout needs fontconfig and an installed font, but no display. Stateless.
+ * Draws latency against the number of nodes and against loss, and write rates against the number of nodes, as SVG line
+ * charts. Text layout needs fontconfig and an installed font, but no display. Stateless.
  */
 final class NetworkPlot {
     private static final int WIDTH = 900;
@@ -47,24 +49,28 @@ final class NetworkPlot {
             Color.GRAY,
             new Color(0xcc79a7),
             new Color(0x009e73),
-            new Color(0x56b4e9));
+            new Color(0x56b4e9),
+            new Color(0xd55e00));
     private static final List<Panel> PANELS = List.of(
-            new Panel(Metric.TRIP_P50_MS, "round trip p50", true),
-            new Panel(Metric.TRIP_P99_MS, "round trip p99", true),
-            new Panel(Metric.OWN_P50_MS, "self-delivery p50", false),
-            new Panel(Metric.OWN_P99_MS, "self-delivery p99", false));
+            new Panel(Metric.TRIP_P50_MS, "", "round trip p50", true),
+            new Panel(Metric.TRIP_P99_MS, "", "round trip p99", true),
+            new Panel(Metric.OWN_P50_MS, "", "self-delivery p50", false),
+            new Panel(Metric.OWN_P99_MS, "", "self-delivery p99", false));
 
-    private record Panel(Metric metric, String label, boolean hasLimit) {}
+    static {
+        System.setProperty("java.awt.headless", "true");
+    }
+
+    /** A plot of one metric. The names of its rows are those of the scenarios, followed by the suffix. */
+    private record Panel(Metric metric, String rowSuffix, String label, boolean hasLimit) {}
 
     private NetworkPlot() {}
 
-    static void write(final Path file, final Results results) {
-        System.setProperty("java.awt.headless", "true");
+    static void write(final Path file, final List<JFreeChart> charts) {
         try (Writer out = Files.newBufferedWriter(file)) {
             final SVGGraphics2D svg = new SVGGraphics2D(DocumentBuilderFactory.newDefaultInstance()
                     .newDocumentBuilder()
                     .newDocument());
-            final List<JFreeChart> charts = charts(results);
             for (int i = 0; i < charts.size(); i++) {
                 charts.get(i).draw(svg, new Rectangle(0, i * HEIGHT, WIDTH, HEIGHT));
             }
@@ -85,18 +91,44 @@ final class NetworkPlot {
         final List<NetworkScenario> byNodes = series(rows, NetworkScenario.NODES);
         final List<NetworkScenario> byLoss = series(rows, NetworkScenario.LOSS);
         if (byNodes.size() > 1 || byLoss.size() == 1) {
-            charts.add(chart(results, byNodes, NetworkScenario.NODES, "nodes"));
+            charts.add(latencyChart(results, byNodes, NetworkScenario.NODES, "nodes"));
         }
         if (byLoss.size() > 1) {
-            charts.add(chart(results, byLoss, NetworkScenario.LOSS, "loss (%)"));
+            charts.add(latencyChart(results, byLoss, NetworkScenario.LOSS, "loss (%)"));
         }
         charts.stream().skip(1).forEach(JFreeChart::removeLegend);
+        addFooter(charts.getLast(), results);
+        return charts;
+    }
+
+    /** Returns the chart of a {@link WritersBenchmark}, with a panel for each load. */
+    static JFreeChart writersChart(final Results results) {
+        final List<NetworkScenario> scenarios = results.rows().stream()
+                .map(row -> NetworkScenario.parse(row.substring(0, row.indexOf(' '))))
+                .distinct()
+                .toList();
+        final List<Panel> loads = results.rows().stream()
+                .map(row -> row.substring(row.indexOf(' ')))
+                .distinct()
+                .map(suffix -> new Panel(Metric.WRITES_PER_S, suffix, suffix.strip() + ",", false))
+                .toList();
+        final JFreeChart chart = chart(
+                results,
+                series(scenarios, NetworkScenario.NODES),
+                NetworkScenario.NODES,
+                "nodes",
+                new NumberAxis("writes per second"),
+                loads);
+        addFooter(chart, results);
+        return chart;
+    }
+
+    private static void addFooter(final JFreeChart chart, final Results results) {
         final String warnings = results.warnings();
         final TextTitle footer =
                 new TextTitle(results.conditions() + (warnings.isEmpty() ? "" : ". In some rows: " + warnings), FONT);
         footer.setPosition(RectangleEdge.BOTTOM);
-        charts.getLast().addSubtitle(0, footer);
-        return charts;
+        chart.addSubtitle(0, footer);
     }
 
     /** Returns the largest set of scenarios that differ only in this parameter, in ascending order. */
@@ -112,18 +144,30 @@ final class NetworkPlot {
                 .orElseThrow();
     }
 
-    private static JFreeChart chart(
+    private static JFreeChart latencyChart(
             final Results results, final List<NetworkScenario> scenarios, final String parameter, final String label) {
         final LogAxis latency = new LogAxis("latency (ms), logarithmic");
-        latency.setLabelFont(FONT);
         latency.setTickUnit(new NumberTickUnit(1));
         latency.setMinorTickCount(9);
         latency.setMinorTickMarksVisible(true);
         latency.setNumberFormatOverride(new DecimalFormat("0.###", DecimalFormatSymbols.getInstance(Locale.ROOT)));
-        final CombinedRangeCategoryPlot panels = new CombinedRangeCategoryPlot(latency);
-        final DoubleSummaryStatistics range = new DoubleSummaryStatistics();
-        range.accept(1);
-        for (final Panel panel : PANELS) {
+        final JFreeChart chart = chart(results, scenarios, parameter, label, latency, PANELS);
+        final Range range = Range.expandToInclude(chart.getCategoryPlot().getDataRange(latency), 1);
+        latency.setRange(
+                0.9 * Math.pow(10, Math.floor(Math.log10(range.getLowerBound()))), 1.3 * range.getUpperBound());
+        return chart;
+    }
+
+    private static JFreeChart chart(
+            final Results results,
+            final List<NetworkScenario> scenarios,
+            final String parameter,
+            final String label,
+            final ValueAxis axis,
+            final List<Panel> contents) {
+        axis.setLabelFont(FONT);
+        final CombinedRangeCategoryPlot panels = new CombinedRangeCategoryPlot(axis);
+        for (final Panel panel : contents) {
             final DefaultCategoryDataset medians = new DefaultCategoryDataset();
             final LineAndShapeRenderer lines = new LineAndShapeRenderer();
             for (final Contender contender : results.contenders()) {
@@ -132,9 +176,8 @@ final class NetworkPlot {
                 lines.setSeriesShape(medians.getRowCount(), lines.getDefaultShape());
                 for (final NetworkScenario scenario : scenarios) {
                     final double median =
-                            results.of(scenario.toString()).of(contender).median(panel.metric);
+                            results.of(scenario + panel.rowSuffix).of(contender).median(panel.metric);
                     medians.addValue(median > 0 ? median : null, contender.text(), scenario.text(parameter));
-                    range.accept(median > 0 ? median : 1);
                 }
             }
             final double limit = scenarios.getFirst().minRoundTripMs();
@@ -142,7 +185,6 @@ final class NetworkPlot {
                 lines.setSeriesPaint(medians.getRowCount(), Color.BLACK);
                 lines.setSeriesShapesVisible(medians.getRowCount(), scenarios.size() == 1);
                 scenarios.forEach(scenario -> medians.addValue(limit, "physical limit", scenario.text(parameter)));
-                range.accept(limit);
             }
             final CategoryAxis categories = new CategoryAxis(panel.label + " by " + label);
             categories.setLabelFont(FONT);
@@ -150,7 +192,6 @@ final class NetworkPlot {
             panels.add(plot);
         }
         panels.setFixedLegendItems(((CategoryPlot) panels.getSubplots().getFirst()).getLegendItems());
-        latency.setRange(0.9 * Math.pow(10, Math.floor(Math.log10(range.getMin()))), 1.3 * range.getMax());
         final JFreeChart chart = new JFreeChart(scenarios.getFirst().description(parameter), FONT, panels, true);
         chart.setBackgroundPaint(Color.WHITE);
         return chart;

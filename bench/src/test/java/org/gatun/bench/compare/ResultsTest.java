@@ -99,6 +99,26 @@ class ResultsTest {
         assertEquals(4, panels.getLegendItems().getItemCount());
         assertEquals(4.0, first.getValue("JGroups", "8"));
         assertEquals(0.2, first.getValue("physical limit", "8"));
+        assertEquals(0.09, panels.getRangeAxis().getLowerBound(), 1e-9);
+        assertEquals(5.2, panels.getRangeAxis().getUpperBound(), 1e-9);
+    }
+
+    @Test
+    void shouldPlotEachLoadOfWritersByNodeCount() {
+        final Results results = Results.parse("""
+                # conditions
+                row,engine,round,writes_per_s
+                delay=5:nodes=8 one writes 200 B,GATUN,1,90
+                delay=5:nodes=8 all write 200 B,GATUN,1,360
+                delay=5 all write 200 B,LARGE_WINDOW,1,180
+                """.lines().toList());
+        final CombinedRangeCategoryPlot panels =
+                (CombinedRangeCategoryPlot) NetworkPlot.writersChart(results).getPlot();
+        assertEquals(2, panels.getSubplots().size());
+        final CategoryDataset all = ((CategoryPlot) panels.getSubplots().getLast()).getDataset();
+        assertEquals(List.of("3", "8"), all.getColumnKeys());
+        assertEquals(360.0, all.getValue("Gatun", "8"));
+        assertEquals(360.0, panels.getRangeAxis().getUpperBound(), 40);
     }
 
     @Test
