@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "chaos",
         description = "Injects faults into rings of C corosync and Gatun on test hosts; needs root.",
         mixinStandardHelpOptions = true,
-        subcommands = {CompareCommand.class, SoakCommand.class, WritesCommand.class})
+        subcommands = {CompareCommand.class, FailoverCommand.class, SoakCommand.class, WritesCommand.class})
 public final class ChaosCommand implements Runnable {
     @Option(
             names = "--minutes",

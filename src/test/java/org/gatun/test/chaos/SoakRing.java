@@ -4,19 +4,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,7 +21,6 @@ import org.gatun.test.chaos.EpisodeHistory.Pause;
 import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.chaos.SoakSamples.Gauge;
 import org.gatun.test.coordination.StoreSoak;
-import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
@@ -73,8 +67,6 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
     private static final int LARGEST_BYTES = 4_000;
     private static final int PROBE_BYTES = 100;
     private static final int SHARED_MEMORY_KIB = 256 * 1024;
-    private static final int KEY_BYTES = 256;
-    private static final int FINGERPRINT_BYTES = 8;
     /** The time before a round's first fault, in which latency is measured. */
     private static final int QUIET_MS = 3_000;
     /** 2,000 packets per second. Without a limit, a token that circulates at real-time priority would take all CPUs. */
@@ -87,8 +79,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
     private final Path directory;
     private final ChaosSummary summary;
     private final int steadyNode;
-    private final Path keyFile;
-    private final Random keys;
+    private final SharedKeyFile keyFile;
     private final ChaosRing ring;
     private final Cluster cluster;
     private final PacemakerCluster pacemakers;
@@ -98,7 +89,6 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
     private final List<Pause> pauses = new CopyOnWriteArrayList<>();
     private final Map<Gauge, Long> sample = new EnumMap<>(Gauge.class);
     private final long overlapLimitMs;
-    private byte[] key;
     private int reloads;
 
     /**
@@ -120,15 +110,13 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
                 LARGEST_BYTES,
                 FAULTS_PER_ROUND);
         steadyNode = 1 + Math.floorMod(seed, MIX.size());
-        keyFile = directory.resolve("authkey");
-        keys = new Random(seed);
-        replaceKey();
+        keyFile = new SharedKeyFile(directory, seed);
         ring = new ChaosRing(
                 plan,
                 ClusterSettings.QUICK
                         .withTransport(plan.transport())
                         .withRealTime(true)
-                        .with(List.of("secauth: on", "keyfile: " + keyFile, "max_messages: 10")),
+                        .with(List.of("secauth: on", "keyfile: " + keyFile.path(), "max_messages: 10")),
                 SHARED_MEMORY_KIB,
                 summary);
         cluster = ring.cluster();
@@ -206,7 +194,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
         store.beginDeployment(round);
         runner.run(faults, startMs);
 
-        awaitKey();
+        keyFile.awaitInUse(cluster, this::reload);
         ring.settle();
         ring.checkRecording();
         final EpisodeHistory history = history(startMs);
@@ -277,7 +265,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
                 return () -> replicas.restart(node);
             }
             case RELOAD -> changeSetting();
-            case REKEY -> replaceKey();
+            case REKEY -> keyFile.replace();
             default -> {
                 return ring.begin(fault);
             }
@@ -320,45 +308,9 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
         }
     }
 
-    private synchronized void replaceKey() {
-        key = new byte[KEY_BYTES];
-        keys.nextBytes(key);
-        try {
-            Files.move(
-                    Files.write(keyFile.resolveSibling("authkey.new"), key), keyFile, StandardCopyOption.ATOMIC_MOVE);
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     /** The request fails if the node is down or has no ring. */
     private void reload(final int node) {
         cluster.engine(node).run("corosync-cfgtool", "-R");
-    }
-
-    /** Waits until all nodes use the last key. As an administrator would, reloads those that have missed it. */
-    private void awaitKey() {
-        final String fingerprint;
-        try {
-            fingerprint = HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(key), 0, FINGERPRINT_BYTES);
-        } catch (final NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
-        Await.until(
-                "all nodes use the key " + fingerprint,
-                Cluster.FORMATION,
-                () -> {
-                    final List<Integer> stale = cluster.engines().stream()
-                            .filter(engine -> !engine.run("corosync-cmapctl", "-m", "stats", "stats.engine.key_f")
-                                    .output()
-                                    .contains(fingerprint))
-                            .map(EngineUnderTest::nodeId)
-                            .toList();
-                    stale.forEach(this::reload);
-                    return stale.isEmpty() ? Optional.empty() : Optional.of("not the nodes " + stale);
-                },
-                cluster::diagnosis);
     }
 
     private void awaitPacemaker() {

@@ -27,7 +27,8 @@ public abstract class ClientProgram implements AutoCloseable {
     private final List<String> reports = new ArrayList<>();
     private final Supplier<String> diagnosis;
 
-    ClientProgram(final EngineUnderTest engine, final List<String> command, final Supplier<String> diagnosis) {
+    protected ClientProgram(
+            final EngineUnderTest engine, final List<String> command, final Supplier<String> diagnosis) {
         this.engine = engine;
         this.diagnosis = diagnosis;
         try {

@@ -11,14 +11,14 @@ import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.HostThread;
 
 /** Runs {@code gatun metrics} on an engine's host, with an HTTP client in the same network namespace. */
-final class MetricsServerFixture implements AutoCloseable {
+public final class MetricsServerFixture implements AutoCloseable {
     static final String ADDRESS = "http://127.0.0.1:19405";
     private static final int TIMEOUT_MS = 20_000;
 
     private final ToolRunner.ToolProcess server;
     private final HostThread client;
 
-    MetricsServerFixture(final EngineUnderTest engine) {
+    public MetricsServerFixture(final EngineUnderTest engine) {
         server =
                 new ToolRunner.ToolProcess(engine, List.of(CheckoutPaths.gatun().toString(), "metrics"));
         server.await("gatun metrics: serving " + ADDRESS);
@@ -26,7 +26,7 @@ final class MetricsServerFixture implements AutoCloseable {
     }
 
     /** Returns the response body for a path of the metrics server. */
-    String text(final String path) {
+    public String text(final String path) {
         return textAt(ADDRESS + path);
     }
 
