@@ -144,7 +144,12 @@ final class FailoverRing implements AutoCloseable {
             engine.setJvmOptions("-Xlog:async -Xlog:safepoint:file=" + safepointLog(engine) + ":timenanos:filecount=0");
         }
         cluster.network().setFaults(link -> link.withDelay(TimeUnit.MILLISECONDS.toNanos(DELAY_MS)));
-        cluster.start();
+        // A starting JVM takes CPUs from the other engines, and their longest token gap cannot be cleared.
+        cluster.network().partition(MIX.nodeIds().stream().map(List::of).toList());
+        cluster.engines().forEach(EngineUnderTest::start);
+        MIX.nodeIds().forEach(node -> cluster.awaitRing(List.of(node), Cluster.FORMATION));
+        cluster.network().partition(List.of(MIX.nodeIds()));
+        cluster.awaitRing(MIX.nodeIds(), Cluster.FORMATION);
         probes.forEach(RingProbe::start);
         MIX.nodeIds().forEach(node -> clients.add(cluster.record(node, "load")));
         awaitDeliveries(probes);
