@@ -101,7 +101,7 @@ run_training() {
   start_node 2 "$make_cache$work/gatund.aot $compile_hot" training && start_node 3 '' || return
   tools "$work/gatun.aot" version , cfgtool -s , corosync-cfgtool -n , cfgtool -a 1 , cmapctl , corosync-cmapctl -g totem.token , \
     cmapctl -s training.key u32 1 , cmapctl -m stats , cpgtool , cpgtool -n , quorumtool -s , corosync-quorumtool -l , quorumtool -e 3 , \
-    quorumtool --json , status , status --json , store get training key --timeout 50ms , \
+    quorumtool --json , status , status --json , why , cfgtool -R , store get training key --timeout 50ms , \
     corosync-blackbox , keygen -k "$work/key" , sam true , talk "-training-$port-3" , load || return
   start_node 1 '' || return
   tools '' talk "-training-$port-3" , load || return
