@@ -36,7 +36,7 @@
  * -DBUG_PROOF_WITHOUT_INSTALL  an aborted recovery of a quorum counts as proof although no member has installed the ring
  * -DBUG_STALE_PROOF            the proof also covers the frames that a node keeps from a later recovery
  *
- * -DHALF_IS_QUORATE lets half of the nodes report quorum, as two_node and a quorum device do. Uniform delivery then fails,
+ * -DHALF_IS_QUORATE lets half of the nodes report quorum, as two_node does. Uniform delivery then fails,
  * although a node still waits for a majority of holders.
  *
  * -DMERGES replaces the recoveries, and checks when nodes that hold events may pass them on with quorum. The last
@@ -52,7 +52,22 @@
  * -DBUG_IGNORE_DEPARTED        or although the departed members can have delivered messages without it
  * -DBUG_IGNORE_RIVAL           or although a newcomer has other unconfirmed messages of the same ring
  * -DBUG_RESTART_NOT_A_CRASH    a restarted member counts as departed
- * -DNO_EXCUSE                  shows what a restart can lose
+ * -DNO_EXCUSE                  shows what a restart can lose, or a device that changes sides
+ *
+ * -DFFSPLIT and -DLMS add a quorum device with 1 and N - 1 votes. A node then waits for all members. The device may grant or
+ * refuse its vote to each ring that it can make quorate, which covers every tie breaker, heuristic and timeout. A paused node
+ * is one that stays in its ring while the others form any number of rings. The checks change:
+ *   uniform   the nodes that lack the message are no quorum even with the device. Held events are left to -DMERGES.
+ *   kept      each member delivers what a client has got before the ring ended, whichever nodes restart. The first later
+ *             quorate ring with such a member has all that any client has got with quorum, unless a restart excuses it.
+ *   latest    a ring is also excused once the device has chosen a ring in which no node knows of it
+ *   together  a group may also yield to one that waits for the device
+ *   survivor  the only group that waits for the device reports no loss of quorum, unless the others are or have had a quorum
+ *
+ * -DBUG_MAJORITY_HOLDS         a node waits only for a majority of the nodes
+ * -DBUG_STALE_VOTE             a group counts on the device's vote before it is cast for the new ring
+ * -DBUG_FIRST_YIELDS           a group that waits for the device yields to a member that returns
+ * -DBUG_DEPARTED_HAVE_DEVICE   a node counts the device's votes for the departed members
  */
 #ifndef N
 #define N 3                 /* at most 5 */
@@ -72,7 +87,19 @@
 #define UP_TO_ARU(set) ((set) & ~((set) + 1))
 #define ALL BELOW(N - DOWN) /* the members of the first ring */
 #define SIZE(set) (HAS(set, 0) + HAS(set, 1) + HAS(set, 2) + HAS(set, 3) + HAS(set, 4))
-#define IS_MAJORITY(count) (2 * (count) > N)
+#if defined(FFSPLIT)
+#define DEVICE 1
+#elif defined(LMS)
+#define DEVICE (N - 1)
+#else
+#define DEVICE 0
+#endif
+#define IS_MAJORITY(count) (2 * (count) > N + DEVICE)
+#if DEVICE && !defined(BUG_MAJORITY_HOLDS)
+#define ARE_ENOUGH_HOLDERS(count) ((count) >= N - DOWN)
+#else
+#define ARE_ENOUGH_HOLDERS(count) (2 * (count) > N)
+#endif
 #ifdef HALF_IS_QUORATE
 #define IS_QUORATE(count) (2 * (count) >= N)
 #else
@@ -141,7 +168,7 @@ inline receive() {
 #ifdef BUG_TOO_FEW_HOLDERS
     count++;
 #endif
-    proven = proven | (IS_MAJORITY(count) -> messages & BIT(seq) : 0);
+    proven = proven | (ARE_ENOUGH_HOLDERS(count) -> messages & BIT(seq) : 0);
     for (n : 0 .. N - 1) { deliverable(n); completed = completed | result & messages }
 }
 
@@ -201,10 +228,15 @@ inline keep(i) {
  * Whether a node that holds events can report quorum next. It reports the ring of its group, or that of a part if the
  * synchronisation is interrupted. Before a ring with newcomers it reports the loss; -DMERGES refines that.
  */
+#ifdef BUG_STALE_VOTE
+#define KEEPS_QUORUM IS_MAJORITY(SIZE(group) + DEVICE)
+#else
+#define KEEPS_QUORUM IS_MAJORITY(SIZE(group))
+#endif
 #if defined(BUG_EVENTS_NOT_HELD)
 #define HOLDS_EVENTS false
 #else
-#define HOLDS_EVENTS (!IS_MAJORITY(SIZE(group)) && !IS_SUBSET(result, proven))
+#define HOLDS_EVENTS (!KEEPS_QUORUM && !IS_SUBSET(result, proven))
 #endif
 #ifdef BUG_MERGE_AT_ONCE
 #define MAY_REPORT_QUORUM IS_QUORATE(N)
@@ -253,7 +285,7 @@ bool hasLaterRing;          /* observer: there has been a later quorate ring */
 bool isRingErased;          /* observer: a member of such a ring has restarted */
 byte erased;                /* observer: the messages that a node had when it restarted */
 byte had[N];                /* observer: the frames that a node has had */
-hidden byte rivals, contested, latest, together;
+hidden byte rivals, waiting, contested, present, latest, together, kept, survivor;
 
 inline release(i) { held[i] = 0; survivors[i] = 0; departed[i] = 0 }
 
@@ -272,17 +304,24 @@ inline restart(i) {
 #endif
 #ifdef BUG_IGNORE_DEPARTED
 #define MAY_LACK_MESSAGES(i) false
+#elif defined(BUG_DEPARTED_HAVE_DEVICE)
+#define MAY_LACK_MESSAGES(i) IS_MAJORITY(SIZE(departed[i]) + DEVICE)
 #else
 #define MAY_LACK_MESSAGES(i) IS_MAJORITY(SIZE(departed[i]))
 #endif
+#define AWAITS_DEVICE (DEVICE && waiting && !IS_MAJORITY(SIZE(ALL & ~waiting)))
+#define HAS_LEFT_FIRST(i) (!HAS(group, i) && (rivals & ~survivors[i]))
+#define LOWEST(set) ((set) & ~((set) - 1))
 #ifdef BUG_IGNORE_RIVAL
 #define HAS_RIVAL(i) false
+#elif defined(BUG_FIRST_YIELDS)
+#define HAS_RIVAL(i) HAS_LEFT_FIRST(i)
 #else
-#define HAS_RIVAL(i) (!HAS(group, i) && (rivals & ~survivors[i]))
+#define HAS_RIVAL(i) (AWAITS_DEVICE -> LOWEST(waiting) & ~survivors[i] : HAS_LEFT_FIRST(i))
 #endif
 
 /* The installers form a ring. Those of them that come from the first ring are its transitional members. */
-inline merge(isSynchronised) {
+inline merge(isSynchronised, deviceVotes) {
     group = installers & remaining;
     unite();
     rivals = group; contested = 0;
@@ -292,17 +331,24 @@ inline merge(isSynchronised) {
             result = UP_TO_ARU(united);
             for (s : 0 .. MAX - 1) { result = result | (HAS(group, sender[s]) || MAY_FOLLOW_GAP(s) -> united & BIT(s) : 0) }
             result = result & messages; had[n] = united & messages; frames[n] = 0;
+            kept = !DEVICE || IS_SUBSET(completed & proven, result);
+            assert(kept);
             if
             :: HOLDS_EVENTS -> held[n] = result; survivors[n] = group; departed[n] = ALL & ~group
-            :: else -> completed = completed | (IS_MAJORITY(SIZE(group)) -> result : 0)
+            :: else -> completed = completed | (KEEPS_QUORUM -> result : 0)
             fi
         :: else -> rivals = rivals | (held[n] -> installers & BIT(n) : 0)
         fi
     }
-    remaining = remaining & ~group;
+    remaining = remaining & ~group; waiting = rivals & ~group;
+    first = 0; present = 0;
+    for (n : 0 .. N - 1) {
+        first = first | (HAS(waiting, n) && survivors[n] == waiting) << n;
+        present = present | (HAS(installers, n) -> had[n] : 0)
+    }
     for (n : 0 .. N - 1) {
         if
-        :: HAS(installers, n) && held[n] && !IS_SUBSET(installers, survivors[n]) ->
+        :: HAS(installers, n) && held[n] && !IS_SUBSET(installers, survivors[n] & ~knowLater) ->
 #ifndef BUG_RESTART_NOT_A_CRASH
             departed[n] = departed[n] & ~(installers & ~knowFirst & ~knowLater);
 #endif
@@ -310,13 +356,21 @@ inline merge(isSynchronised) {
         :: else
         fi
     }
-    together = !(contested & group) || hasLaterRing ||
+    together = !(contested & group) || hasLaterRing || AWAITS_DEVICE ||
         !IS_MAJORITY(SIZE(group | installers & ALL & ~knowFirst)) && IS_MAJORITY(SIZE(ALL & ~group));
-    assert(together);
+    survivor = !AWAITS_DEVICE || hasLaterRing || !(contested & first);
+    assert(together); assert(survivor);
     if
     :: isSynchronised ->
         if
-        :: IS_MAJORITY(SIZE(installers)) ->
+        :: IS_MAJORITY(SIZE(installers) + deviceVotes) ->
+#if DEVICE
+            kept = hasLaterRing || !(installers & knowFirst) || IS_SUBSET(completed, present | erased);
+            assert(kept);
+#ifndef NO_EXCUSE
+            isRingErased = isRingErased || hasLaterRing && !(installers & knowLater);
+#endif
+#endif
             for (n : 0 .. N - 1) { completed = completed | (HAS(installers, n) -> held[n] : 0) }
             for (n : 0 .. N - 1) {
                 latest = !HAS(installers, n) || !held[n] || isRingErased ||
@@ -355,7 +409,13 @@ active proctype Adversary() {
     :: atomic { seq == MAX -> select (node : 0 .. N - 1); d_step { restart(node); node = 0 } }
     :: atomic { seq == MAX ->
         choose(installers, BELOW(N));
-        if :: d_step { merge(true) } :: d_step { merge(false) } fi }
+        if
+        :: d_step { merge(true, 0) }
+#if DEVICE
+        :: d_step { merge(true, DEVICE) }
+#endif
+        :: d_step { merge(false, 0) }
+        fi }
 #else
     :: atomic { seq == MAX && remaining ->
         choose(group, remaining);
@@ -374,7 +434,7 @@ active proctype Adversary() {
     :: d_step { !remaining ->
         uniform = true;
         for (s : 0 .. MAX - 1) {
-            uniform = uniform && (!HAS(completed, s) || IS_QUORATE(deliveries[s]) && !IS_QUORATE(N - deliveries[s]))
+            uniform = uniform && (!HAS(completed, s) || IS_QUORATE(deliveries[s]) && !IS_QUORATE(N - deliveries[s] + DEVICE))
         }
         assert(uniform) }
 #endif
