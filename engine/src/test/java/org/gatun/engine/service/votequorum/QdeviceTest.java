@@ -120,6 +120,23 @@ final class QdeviceTest {
     }
 
     @Test
+    void shouldRequireAllMembersWhetherOrNotTheDeviceVotes() {
+        startCluster(4, ONE_VOTE);
+        for (final Runnable step : new Runnable[] {
+            () -> register(1, "net"),
+            () -> poll(1, "net", true, ringId),
+            () -> poll(1, "net", false, ringId),
+            () -> unregister(1, "net")
+        }) {
+            step.run();
+            for (int node = 1; node <= 2; node++) {
+                assertTrue(ring.node(node).ring().quorumRule().requiresAllMembers());
+                assertFalse(ring.node(node).ring().quorumRule().allowsDisjointQuorums());
+            }
+        }
+    }
+
+    @Test
     void shouldCountDeviceVoteOnlyOnNodeWhereItIsCast() {
         startCluster(2, ONE_VOTE);
         ring.expect("yes 3 3 2 2", 1, 2);
