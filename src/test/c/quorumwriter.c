@@ -8,7 +8,8 @@
  *   completed ID TIME    a write of any node has arrived with quorum
  *   refused ID TIME      it has arrived without quorum
  *   group MEMBERS TIME
- *   quorum QUORATE RING MEMBERS TIME
+ *   ring RING NODES TIME            the following writes belong to this ring; NODES is a list such as 1,2
+ *   quorum QUORATE RING NODES TIME
  */
 #include <corosync/cpg.h>
 #include <corosync/quorum.h>
@@ -51,11 +52,25 @@ static void check(cs_error_t result, const char *call)
 		errx(1, "%s failed: error=%d", call, result);
 }
 
+static void print_ring(uint64_t ring, uint32_t count, const uint32_t *nodes)
+{
+	printf(" %" PRIx64, ring);
+	for (uint32_t i = 0; i < count; i++)
+		printf("%c%" PRIu32, i ? ',' : ' ', nodes[i]);
+	print_time();
+}
+
+static void on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count, const uint32_t *nodes)
+{
+	printf("ring");
+	print_ring(ring.seq, count, nodes);
+}
+
 static void on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring, uint32_t count, uint32_t *nodes)
 {
 	is_quorate = quorate;
-	printf("quorum %" PRIu32 " %" PRIx64 " %" PRIu32, quorate, ring, count);
-	print_time();
+	printf("quorum %" PRIu32, quorate);
+	print_ring(ring, count, nodes);
 }
 
 static void on_group(cpg_handle_t handle, const struct cpg_name *group, const struct cpg_address *members, size_t count,
@@ -78,6 +93,7 @@ int main(int argc, char **argv)
 	struct pollfd fds[] = { { .events = POLLIN }, { .events = POLLIN }, { .fd = STDIN_FILENO, .events = POLLIN } };
 	char message[WRITE_BYTES] = "";
 	int64_t write_at = 0, flush_at = 0;
+	cpg_model_v1_data_t model = { CPG_MODEL_V1, on_write, on_group, on_ring, 0 };
 	cpg_handle_t cpg;
 	cs_error_t result;
 	uint32_t type;
@@ -89,7 +105,7 @@ int main(int argc, char **argv)
 	while ((result = quorum_trackstart(quorum, CS_TRACK_CHANGES)) == CS_ERR_TRY_AGAIN)
 		usleep(RETRY_US);
 	check(result, "quorum_trackstart");
-	check(cpg_initialize(&cpg, &(cpg_callbacks_t){ on_write, on_group }), "cpg_initialize");
+	check(cpg_model_initialize(&cpg, CPG_MODEL_V1, (cpg_model_data_t *)&model, NULL), "cpg_model_initialize");
 	while ((result = cpg_join(cpg, &(struct cpg_name){ 6, "writes" })) == CS_ERR_TRY_AGAIN)
 		usleep(RETRY_US);
 	check(result, "cpg_join");

@@ -58,17 +58,8 @@ final class PacemakerRing implements FaultRunner.Ring {
         <clone id="everywhere">%s</clone>
         """.formatted(PacemakerCluster.dummy(PacemakerLog.RESOURCE));
 
-    private static final String DEVICE = """
-        device {
-            model: net
-            votes: 1
-            net {
-                host: %s
-                algorithm: ffsplit
-                tls: off
-            }
-        }
-        """;
+    /** The default. */
+    private static final int DEVICE_TIMEOUT_MS = 10_000;
 
     private static final String FENCE_AGENT = "src/test/resources/org/gatun/test/chaos/fence_log";
     private static final String UPDATES = "while sleep %d; do attrd_updater -n counter -U $((i += 1)); done";
@@ -136,20 +127,16 @@ final class PacemakerRing implements FaultRunner.Ring {
     }
 
     private void start() {
-        final EngineUnderTest arbiter = cluster.engines().getLast();
         final String quorum = switch (plan.quorum()) {
-            case MAJORITY -> "";
+            case MAJORITY, DEVICE -> "";
             case TWO_NODE -> "two_node: 1\n";
             case AUTO_TIE_BREAKER -> "auto_tie_breaker: 1\n";
-            case DEVICE -> DEVICE.formatted(arbiter.host().ipv4());
         };
-        final String arbiterEntry = "(?s)    node \\{\\s*nodeid: " + (plan.mix().size() + 1) + "\n.*?}\n";
         for (final EngineUnderTest engine : cluster.engines()) {
-            engine.editConfiguration(
-                    text -> text.replace("quorum {\n", "quorum {\n" + quorum).replaceFirst(arbiterEntry, ""));
+            engine.editConfiguration(text -> text.replace("quorum {\n", "quorum {\n" + quorum));
         }
         if (plan.quorum() == Quorum.DEVICE) {
-            new AuxiliaryDaemon(arbiter, "mkdir /run/corosync-qnetd", "corosync-qnetd", "-f", "-s", "off");
+            NetDevice.FFSPLIT.startArbiter(cluster, DEVICE_TIMEOUT_MS);
         }
         plan.running().forEach(this::startEngine);
         plan.running().forEach(this::awaitEngine);
@@ -177,7 +164,7 @@ final class PacemakerRing implements FaultRunner.Ring {
         }
         RealtimePriority.raiseProcess(engine.pid(), true);
         if (plan.quorum() == Quorum.DEVICE) {
-            new AuxiliaryDaemon(engine, "mkdir /run/corosync-qdevice", "corosync-qdevice", "-f");
+            NetDevice.startClient(engine);
         }
     }
 
@@ -361,7 +348,8 @@ final class PacemakerRing implements FaultRunner.Ring {
         };
     }
 
-    private static Runnable suspend(final List<ProcessHandle> processes) {
+    /** Stops processes, and returns the action that continues them. */
+    static Runnable suspend(final List<ProcessHandle> processes) {
         signal(processes, LinuxAbi.SIGSTOP);
         return () -> signal(processes, LinuxAbi.SIGCONT);
     }

@@ -21,6 +21,7 @@ import org.gatun.test.hosts.CheckoutPaths;
 final class WriteCampaign {
     private final EngineKind engine;
     private final int tokenMs;
+    private final NetDevice device;
     private final Consumer<String> progress;
     private final List<Outcome> outcomes = new ArrayList<>();
     /** Held while a ring starts, because many JVMs that start together would starve the running rings. */
@@ -34,8 +35,13 @@ final class WriteCampaign {
      */
     record Outcome(WriteTrial trial, boolean isJudged, boolean hasExclusion, int completed, int lost) {}
 
-    /** Creates a campaign that passes a line with the running totals to {@code progress} after each trial. */
-    WriteCampaign(final EngineKind engine, final int tokenMs, final Consumer<String> progress) {
+    /**
+     * Creates a campaign that passes a line with the running totals to {@code progress} after each trial.
+     *
+     * @param device the quorum device of each ring, or {@code null}
+     */
+    WriteCampaign(final EngineKind engine, final int tokenMs, final NetDevice device, final Consumer<String> progress) {
+        this.device = device;
         this.engine = engine;
         this.tokenMs = tokenMs;
         this.progress = progress;
@@ -64,7 +70,7 @@ final class WriteCampaign {
     /** Runs trials until none is left. A ring that does not recover is replaced. */
     private void drain(final int nodes, final Queue<WriteTrial> queue) {
         while (!queue.isEmpty()) {
-            try (WriteRing ring = new WriteRing(engine, nodes, tokenMs)) {
+            try (WriteRing ring = new WriteRing(engine, nodes, tokenMs, device)) {
                 synchronized (starting) {
                     ring.start();
                 }
@@ -87,7 +93,7 @@ final class WriteCampaign {
             add(new Outcome(trial, false, false, 0, 0), "NOT JUDGED: " + e.getMessage() + ", see " + evidence);
             return false;
         }
-        final Map<String, List<Integer>> lost = history.lost();
+        final Map<String, List<Integer>> lost = device == null ? history.lost() : history.lostBySuccessors();
         add(
                 new Outcome(
                         trial, true, history.hasExclusion(), history.completed().size(), lost.size()),
@@ -109,12 +115,13 @@ final class WriteCampaign {
                             trial + " " + trial.faults(),
                             failure,
                             "logs: " + origin,
-                            "reproduce: bin/chaos writes --engine=%s --nodes=%d --token=%d --seed=%d --trials=1"
+                            "reproduce: bin/chaos writes --engine=%s --nodes=%d --token=%d --seed=%d --trials=1%s"
                                     .formatted(
                                             engine == EngineKind.GATUN ? "gatun" : "c",
                                             trial.nodes(),
                                             tokenMs,
-                                            trial.seed())));
+                                            trial.seed(),
+                                            device == null ? "" : " --device=" + device)));
             for (int node = 1; node <= trial.nodes(); node++) {
                 Files.write(
                         directory.resolve("writer" + node + ".txt"),

@@ -1,6 +1,8 @@
 package org.gatun.test.chaos;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,14 @@ import java.util.stream.Stream;
 record WriteHistory(List<List<String>> reports) {
     private static final String COMPLETED = "completed ";
     private static final String REFUSED = "refused ";
+
+    private record Ring(long sequence, List<Integer> nodes) {
+        static Ring parse(final String sequence, final String nodes) {
+            return new Ring(
+                    Long.parseLong(sequence, 16),
+                    Stream.of(nodes.split(",")).map(Integer::valueOf).sorted().toList());
+        }
+    }
 
     /** Returns an empty history, to whose lists the caller appends. */
     static WriteHistory of(final int nodes) {
@@ -37,20 +47,69 @@ record WriteHistory(List<List<String>> reports) {
      * ring never receives its messages, so a majority is all that can be required.
      */
     Map<String, List<Integer>> lost() {
-        final List<Set<String>> received = reports.stream()
-                .<Set<String>>map(lines -> new HashSet<>(writes(lines, COMPLETED, REFUSED)))
-                .toList();
+        final Map<String, List<Integer>> lost = receivers();
+        lost.keySet().retainAll(completed());
+        lost.values().removeIf(nodes -> 2 * nodes.size() > reports.size());
+        return lost;
+    }
+
+    /**
+     * Returns the writes that are lost with a quorum device, each with the nodes that have it. One node of a ring's
+     * successor must have all completed writes of that ring, because the application keeps only one node's state.
+     */
+    Map<String, List<Integer>> lostBySuccessors() {
+        final Map<String, List<Integer>> receivers = receivers();
         final Map<String, List<Integer>> lost = new TreeMap<>();
-        for (final String write : completed()) {
-            final List<Integer> nodes = IntStream.rangeClosed(1, reports.size())
-                    .filter(node -> received.get(node - 1).contains(write))
-                    .boxed()
-                    .toList();
-            if (2 * nodes.size() <= reports.size()) {
-                lost.put(write, nodes);
+        completedByRing()
+                .forEach((ring, writes) -> successorOf(ring).nodes().stream()
+                        .map(node -> writes.stream()
+                                .filter(write -> !receivers.get(write).contains(node))
+                                .toList())
+                        .min(Comparator.comparingInt(List::size))
+                        .orElseThrow()
+                        .forEach(write -> lost.put(write, receivers.get(write))));
+        return lost;
+    }
+
+    /** A history begins in a ring of all nodes. */
+    private Map<Ring, Set<String>> completedByRing() {
+        final Map<Ring, Set<String>> writes = new HashMap<>();
+        for (final List<String> lines : reports) {
+            Ring ring =
+                    new Ring(0, IntStream.rangeClosed(1, reports.size()).boxed().toList());
+            for (final String line : lines) {
+                final String[] words = line.split(" ");
+                if (line.startsWith("ring ")) {
+                    ring = Ring.parse(words[1], words[2]);
+                } else if (line.startsWith(COMPLETED)) {
+                    writes.computeIfAbsent(ring, _ -> new HashSet<>()).add(words[1]);
+                }
             }
         }
-        return lost;
+        return writes;
+    }
+
+    /** Returns the later ring that a member was first to report as quorate, or the ring itself if there is none. */
+    private Ring successorOf(final Ring ring) {
+        return ring.nodes().stream()
+                .flatMap(node -> reports.get(node - 1).stream())
+                .filter(line -> line.startsWith("quorum 1 "))
+                .map(line -> line.split(" "))
+                .sorted(Comparator.comparing(words -> words[4]))
+                .map(words -> Ring.parse(words[2], words[3]))
+                .filter(next -> next.sequence() > ring.sequence())
+                .findFirst()
+                .orElse(ring);
+    }
+
+    private Map<String, List<Integer>> receivers() {
+        final Map<String, List<Integer>> receivers = new TreeMap<>();
+        for (int node = 1; node <= reports.size(); node++) {
+            for (final String write : new HashSet<>(writes(reports.get(node - 1), COMPLETED, REFUSED))) {
+                receivers.computeIfAbsent(write, _ -> new ArrayList<>()).add(node);
+            }
+        }
+        return receivers;
     }
 
     /** Returns whether any writer has seen its group without all others. */

@@ -51,6 +51,31 @@ final class WriteHistoryTest {
     }
 
     @Test
+    void shouldAcceptWritesOfTheSideThatTheDeviceChooses() {
+        assertEquals(
+                Map.of(),
+                history("quorum 1 c 1, completed 1.1, ring c 1, completed 1.2", "quorum 0 c 2, refused 2.1")
+                        .lostBySuccessors());
+    }
+
+    @Test
+    void shouldReportWriteThatTheChosenSideLacks() {
+        for (final String loser : List.of(
+                "completed 2.1, quorum 0 c 2", "quorum 1 c 2, completed 2.1", "quorum 1 10 1,2, completed 2.1")) {
+            assertEquals(
+                    Map.of("2.1", List.of(2)), history("quorum 1 c 1", loser).lostBySuccessors(), loser);
+        }
+    }
+
+    @Test
+    void shouldReportDifferentWritesThatAreCarriedIntoOneRing() {
+        assertEquals(
+                Map.of("2.1", List.of(2)),
+                history("quorum 1 c 1,2, completed 1.1", "quorum 1 c 1,2, completed 2.1")
+                        .lostBySuccessors());
+    }
+
+    @Test
     void shouldDetectExclusion() {
         assertFalse(history("group 3", "", "").hasExclusion());
         assertTrue(history("group 3", "group 2", "").hasExclusion());

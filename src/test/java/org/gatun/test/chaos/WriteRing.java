@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.gatun.test.engines.AuxiliaryDaemon;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
@@ -23,15 +24,21 @@ final class WriteRing implements FaultRunner.Ring, AutoCloseable {
 
     private static final long POLL_MS = 100;
 
+    /** So short that the arbiter gives up a paused node in some trials, and still waits for it in others. */
+    private static final int DEVICE_TIMEOUT_MS = 2500;
+
+    private final NetDevice device;
+    private final List<AuxiliaryDaemon> deviceClients = new ArrayList<>();
     private final Cluster cluster;
     private final FaultRunner runner;
     private final List<QuorumWriterProcess> writers = new ArrayList<>();
     private final WriteHistory unsettled;
 
-    /** Creates the hosts. {@link #start} starts the engines. */
-    WriteRing(final EngineKind engine, final int nodes, final int tokenMs) {
+    /** Creates the hosts, with an arbiter unless the device is {@code null}. {@link #start} starts the engines. */
+    WriteRing(final EngineKind engine, final int nodes, final int tokenMs, final NetDevice device) {
+        this.device = device;
         cluster = new Cluster(
-                new EngineMix(String.valueOf(engine.letter()).repeat(nodes)),
+                new EngineMix(String.valueOf(engine.letter()).repeat(nodes) + (device == null ? "" : "C")),
                 ClusterSettings.DEFAULT
                         .withTransport(ClusterTransport.KNET_IPV4)
                         .withTokenMs(tokenMs)
@@ -44,9 +51,17 @@ final class WriteRing implements FaultRunner.Ring, AutoCloseable {
     /** Starts the engines and the writers, and waits until all writers receive the same writes. */
     void start() {
         cluster.network().setFaults(link -> link.withDelay(DELAY_NS));
-        cluster.start();
-        cluster.engines()
-                .forEach(engine -> writers.add(new QuorumWriterProcess(engine, WRITES_PER_SECOND, cluster::diagnosis)));
+        final List<EngineUnderTest> engines =
+                cluster.engines().subList(0, unsettled.reports().size());
+        if (device == null) {
+            cluster.start();
+        } else {
+            device.startArbiter(cluster, DEVICE_TIMEOUT_MS);
+            engines.forEach(EngineUnderTest::start);
+            cluster.awaitRing(engines.stream().map(EngineUnderTest::nodeId).toList(), Cluster.FORMATION);
+            engines.forEach(engine -> deviceClients.add(NetDevice.startClient(engine)));
+        }
+        engines.forEach(engine -> writers.add(new QuorumWriterProcess(engine, WRITES_PER_SECOND, cluster::diagnosis)));
         settle();
     }
 
@@ -76,6 +91,13 @@ final class WriteRing implements FaultRunner.Ring, AutoCloseable {
     private WriteHistory settle() {
         final List<Integer> lengths = unsettled().lengths();
         final long deadlineMs = RingProbe.nowMs() + Cluster.FORMATION.toMillis();
+        for (final AuxiliaryDaemon client : deviceClients) {
+            while (!NetDevice.isConnected(client)) {
+                if (FaultRunner.sleepUntil(RingProbe.nowMs() + POLL_MS) >= deadlineMs) {
+                    throw new IllegalStateException("a quorum device has not connected to the arbiter");
+                }
+            }
+        }
         while (FaultRunner.sleepUntil(RingProbe.nowMs() + POLL_MS) < deadlineMs) {
             final Optional<WriteHistory> settled = unsettled().removeSettled(lengths);
             if (settled.isPresent()) {
@@ -97,7 +119,12 @@ final class WriteRing implements FaultRunner.Ring, AutoCloseable {
         final EngineUnderTest engine = writer.engine();
         engine.pause();
         writer.pause();
+        final Runnable resumeDevice = PacemakerRing.suspend(
+                device == null
+                        ? List.of()
+                        : deviceClients.get(engine.nodeId() - 1).processes());
         return () -> {
+            resumeDevice.run();
             writer.resume();
             engine.resume();
         };

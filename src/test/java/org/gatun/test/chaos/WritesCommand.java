@@ -28,8 +28,14 @@ final class WritesCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             split = ",",
-            description = "the ring sizes, which the trials take in turn: ${DEFAULT-VALUE}")
-    private List<Integer> nodes = List.of(3, 5, 8);
+            description = "the ring sizes, which the trials take in turn: 3,5,8, or 2,4 with a device")
+    private List<Integer> nodes;
+
+    @Option(
+            names = "--device",
+            paramLabel = "ffsplit|lms",
+            description = "add corosync-qnetd; a write is then lost if the side that continues lacks it")
+    private NetDevice device;
 
     @Option(names = "--trials", paramLabel = "K", description = "the number of trials: ${DEFAULT-VALUE}")
     private int trials = 21;
@@ -51,12 +57,17 @@ final class WritesCommand implements Callable<Integer> {
             case "gatun" -> EngineKind.GATUN;
             default -> throw new ParameterException(spec.commandLine(), "--engine must be c or gatun");
         };
-        if (trials < 1 || jobs < 1 || tokenMs < TOKEN_MIN_MS || nodes.stream().anyMatch(size -> size < 3)) {
+        if (nodes == null) {
+            nodes = device == null ? List.of(3, 5, 8) : List.of(2, 4);
+        }
+        final int fewest = device == null ? 3 : 2;
+        if (trials < 1 || jobs < 1 || tokenMs < TOKEN_MIN_MS || nodes.stream().anyMatch(size -> size < fewest)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--trials and --jobs must be at least 1, --nodes at least 3, and --token at least " + TOKEN_MIN_MS);
+                    "--trials and --jobs must be at least 1, --nodes at least " + fewest + ", and --token at least "
+                            + TOKEN_MIN_MS);
         }
-        final WriteCampaign campaign = new WriteCampaign(kind, tokenMs, System.out::println);
+        final WriteCampaign campaign = new WriteCampaign(kind, tokenMs, device, System.out::println);
         try {
             campaign.run(seed, trials, nodes, jobs);
         } finally {
