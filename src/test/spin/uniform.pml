@@ -285,7 +285,7 @@ bool hasLaterRing;          /* observer: there has been a later quorate ring */
 bool isRingErased;          /* observer: a member of such a ring has restarted */
 byte erased;                /* observer: the messages that a node had when it restarted */
 byte had[N];                /* observer: the frames that a node has had */
-hidden byte rivals, waiting, contested, present, latest, together, kept, survivor;
+hidden byte rivals, waiting, preferred, contested, present, latest, together, kept, survivor;
 
 inline release(i) { held[i] = 0; survivors[i] = 0; departed[i] = 0 }
 
@@ -311,13 +311,12 @@ inline restart(i) {
 #endif
 #define AWAITS_DEVICE (DEVICE && waiting && !IS_MAJORITY(SIZE(ALL & ~waiting)))
 #define HAS_LEFT_FIRST(i) (!HAS(group, i) && (rivals & ~survivors[i]))
-#define LOWEST(set) ((set) & ~((set) - 1))
 #ifdef BUG_IGNORE_RIVAL
 #define HAS_RIVAL(i) false
 #elif defined(BUG_FIRST_YIELDS)
 #define HAS_RIVAL(i) HAS_LEFT_FIRST(i)
 #else
-#define HAS_RIVAL(i) (AWAITS_DEVICE -> LOWEST(waiting) & ~survivors[i] : HAS_LEFT_FIRST(i))
+#define HAS_RIVAL(i) (AWAITS_DEVICE -> preferred & ~survivors[i] : HAS_LEFT_FIRST(i))
 #endif
 
 /* The installers form a ring. Those of them that come from the first ring are its transitional members. */
@@ -341,9 +340,11 @@ inline merge(isSynchronised, deviceVotes) {
         fi
     }
     remaining = remaining & ~group; waiting = rivals & ~group;
-    first = 0; present = 0;
+    first = 0; present = 0; count = 0;
     for (n : 0 .. N - 1) {
         first = first | (HAS(waiting, n) && survivors[n] == waiting) << n;
+        t = (HAS(waiting, n) -> SIZE(survivors[n] & waiting) : 0);
+        if :: t > count -> count = t; preferred = BIT(n) :: else fi;
         present = present | (HAS(installers, n) -> had[n] : 0)
     }
     for (n : 0 .. N - 1) {

@@ -568,6 +568,28 @@ final class FencingDeadlineTest {
         }
     }
 
+    @Test
+    void shouldPreferTheLargerOfTwoPartitionsThatWaitForTheDevice() {
+        try (ScriptedRing cluster = busyRing(3, 2, false)) {
+            for (int i = 0; i < 6; i++) {
+                cluster.node(1 + i % 2).send(1);
+                cluster.run(100);
+            }
+            cluster.nodes.forEach(node -> node.holdsSynchronisation = true);
+            cluster.loss = hop -> (hop.from() == 1) != (hop.to().id == 1);
+            cluster.node(1).send(2);
+            cluster.node(2).send(2);
+            cluster.run(deadlineMs(cluster));
+            assertTrue(cluster.node(2).operational(2, 3));
+            cluster.loss = hop -> false;
+            cluster.run(timeoutMs(cluster));
+            for (final ScriptedNode node : cluster.nodes) {
+                assertTrue(node.firstHeldEvent >= 0);
+                assertEquals(node.id == 1, node.hasContestedMessages);
+            }
+        }
+    }
+
     /** A ring of node 1 alone would compete with node 2 for the device's vote. */
     @Test
     void shouldMergeAtOnceWithAQuorumDevice() {

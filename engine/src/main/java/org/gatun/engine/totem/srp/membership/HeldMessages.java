@@ -17,7 +17,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *   <li>the members that have departed and have not restarted are a quorum, which may have delivered more; or
  *   <li>a newcomer may have other unconfirmed messages of the same ring. The node that has left that ring first yields,
  *       as it was about to lose its quorum. But nodes that wait for a quorum device may be the healthy ones. All then yield
- *       to the partition of the first of those.
+ *       to the largest partition of those, which the device would prefer too.
  * </ol>
  *
  * A member that has restarted counts as crashed: what it knew is lost.
@@ -86,26 +86,34 @@ final class HeldMessages {
     }
 
     /**
-     * Returns the first node that already held messages of the same ring before this merge, if a quorum device could have
-     * chosen such nodes. All members find the same one, whether or not their own device is registered.
+     * Returns the first node of the largest partition that held messages of the same ring before this merge, if a quorum
+     * device could have chosen such nodes. All members find the same one, whether or not their own device is registered.
      */
-    private OptionalInt firstAwaitingDevice(final CommitToken token) {
+    private OptionalInt preferredHolder(final CommitToken token) {
         final NodeSet waiting = new NodeSet();
+        int preferred = 0;
+        int largest = 0;
         for (int i = 0; i < token.members.size(); i++) {
             if (token.heldSeq[i] == ringSeq) {
                 waiting.add(token.members.get(i));
+                int size = 0;
+                for (int j = 0; j < token.members.size(); j++) {
+                    size += token.comesFrom(j, token.oldRep[i], token.oldSeq[i]) ? 1 : 0;
+                }
+                preferred = size > largest ? token.members.get(i) : preferred;
+                largest = Math.max(largest, size);
             }
         }
         final NodeSet others = new NodeSet();
         others.setDifference(members, waiting);
         return waiting.size() > 0 && ring.quorumRule().requiresAllMembers() && !ring.keepsQuorum(others)
-                ? OptionalInt.of(waiting.get(0))
+                ? OptionalInt.of(preferred)
                 : OptionalInt.empty();
     }
 
     /** Applies rules 1 and 3, and removes the restarted members from {@link #departed}. */
     private boolean isContestedBy(final CommitToken token, final NodeSet newcomers) {
-        final OptionalInt preferred = firstAwaitingDevice(token);
+        final OptionalInt preferred = preferredHolder(token);
         if (preferred.isPresent() && !survivors.contains(preferred.getAsInt())) {
             return true;
         }
