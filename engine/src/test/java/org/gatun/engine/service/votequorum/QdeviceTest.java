@@ -12,12 +12,15 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.service.cmap.CmapService;
+import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;
+import org.gatun.ipc.server.RequestRateLimit;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -133,6 +136,16 @@ final class QdeviceTest {
                 assertTrue(ring.node(node).ring().quorumRule().requiresAllMembers());
                 assertFalse(ring.node(node).ring().quorumRule().allowsDisjointQuorums());
             }
+        }
+    }
+
+    @Test
+    void shouldServeCmapDuringASynchronisationOnlyWithADevice() {
+        for (final boolean hasDevice : new boolean[] {true, false}) {
+            startCluster(2, hasDevice ? ONE_VOTE : Map.of());
+            ring.node(1).manager().load(new CmapService(new StatisticsMap()));
+            ring.wire().install(1);
+            assertEquals(hasDevice, ring.node(1).sessions().rate(CmapService.ID) != RequestRateLimit.OFF_2);
         }
     }
 
