@@ -56,7 +56,7 @@ public record WriterSimulation(
         cluster.run(IDLE_MS);
         // The writers begin while the token rotates, and the ring must find its way back to the reservations.
         hosts.getFirst().clients.sendBulk(1, OPENING_BYTES);
-        cluster.run(2 * plan.nodes() * DELAY_MS);
+        cluster.run(2L * plan.nodes() * DELAY_MS);
         for (int i = 1; i <= writers; i++) {
             hosts.get(i % plan.nodes()).clients.sendBulk(Integer.MAX_VALUE, bytes);
         }
