@@ -13,8 +13,9 @@ import org.gatun.engine.config.cmap.TotemNumericOption;
  * @param netMtu the frame size minus two multicast headers (1410 for a netmtu of 1500)
  * @param sendJoin the upper bound of the random delay before a join, or 0 for none
  * @param heartbeatFailuresAllowed the tolerated heartbeat failures, or 0 to disable the heartbeat
- * @param isWindowSizeSet whether {@code window_size} is configured. Its default does not limit reserved numbers
- * @param isMaxMessagesSet the same for {@code max_messages}
+ * @param isWindowSizeSet whether {@code window_size} is configured. If not, it ends the reservations only for a busy sender
+ * @param isMaxMessagesSet whether {@code max_messages} is configured. If neither is, it limits the reserved frames only of
+ *     a busy sender
  * @param votes the configured quorum votes by node id
  * @param tieBreaker which partition votequorum prefers when votes are equal
  */

@@ -17,7 +17,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *   <li>the members that have departed and have not restarted are a quorum, which may have delivered more; or
  *   <li>a newcomer may have other unconfirmed messages of the same ring. The node that has left that ring first yields,
  *       as it was about to lose its quorum. But nodes that wait for a quorum device may be the healthy ones. All then yield
- *       to the largest partition of those, which the device would prefer too.
+ *       to the largest partition of those, which the device usually prefers too.
  * </ol>
  *
  * A member that has restarted counts as crashed: what it knew is lost.

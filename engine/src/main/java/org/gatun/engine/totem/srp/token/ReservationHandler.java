@@ -34,8 +34,8 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
  * that it cannot serve yet waits until the token is parked and the table has space, or else is left to the token.
  *
  * <p>A request and a grant are {@link ExtensionEnvelope}s whose body starts with the ring id (u32 rep, u64 seq). It is
- * followed by the i32 count of numbers wanted, negated by a busy sender, or by the whole {@link ReservationTable}. Each token carries that table
- * too, so no grant needs an acknowledgement. Confined to the ring thread; does not allocate.
+ * followed by the i32 count of numbers wanted, negated by a busy sender, or by the whole {@link ReservationTable}. Each
+ * token carries that table too, so no grant needs an acknowledgement. Confined to the ring thread; does not allocate.
  */
 final class ReservationHandler {
     private enum State {
@@ -68,13 +68,13 @@ final class ReservationHandler {
     private final ReservationTable received = new ReservationTable();
 
     private final Frame control;
-    /** The numbers that each member has requested and not been granted yet, by its position in the ring. */
+    /** The count of each member's waiting request, negative if it is busy, or 0. Indexed by position in the ring. */
     private final int[] requested = new int[NodeSet.MAX];
 
     private boolean hasRequests;
     /** The position of the member whose waiting request was considered last. */
     private int lastServed;
-    /** The numbers that the present owners have proved to need ahead of time, or 0. */
+    /** The range length that the last request has called for, or 0. It doubles when an owner runs out of numbers. */
     private int demand;
 
     private State state = State.ROTATING;
@@ -251,6 +251,7 @@ final class ReservationHandler {
         return !sender.hasBacklog();
     }
 
+    /** Returns the count for a request: the queued frames, negated if this node is busy. */
     private int wanted() {
         return sender.isBusy() ? -sender.queuedFrames() : sender.queuedFrames();
     }
@@ -395,7 +396,7 @@ final class ReservationHandler {
         }
         table.prune(receiveWindow.aru());
         for (int i = 0; i < ring.members().size(); i++) {
-            // Many senders must not burst at once, so a window of requested numbers is in flight.
+            // Many senders must not burst at once, so requests wait while a window of numbers is in flight.
             final int inFlight = table.end(receiveWindow.aru()) - receiveWindow.aru();
             if (table.remaining() <= 1
                     || table.size() > 1
