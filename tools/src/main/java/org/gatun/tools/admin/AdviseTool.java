@@ -160,12 +160,13 @@ public final class AdviseTool extends AdminTool {
     private void print(final EngineState engine, final TimeoutRecommendation advice) {
         output().line(String.format(
                 Locale.ROOT,
-                "Ring:      median latency %.1f ms, p99 %.1f ms, max %.1f ms (%d messages, %d nodes)",
+                "Ring:      median latency %.1f ms, p99 %.1f ms, max %.1f ms (%d messages, %d %s)",
                 rotations.medianMs(),
                 rotations.p99Ms(),
                 rotations.maxMs(),
                 rotations.messages(),
-                engine.members().size()));
+                engine.members().size(),
+                engine.members().size() == 1 ? "node" : "nodes"));
         output().line(String.format(
                 Locale.ROOT,
                 "This node: longest duty cycle or logged pause %.1f ms, %d tokens lost",
