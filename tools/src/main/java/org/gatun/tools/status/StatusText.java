@@ -35,6 +35,9 @@ public final class StatusText {
     public static List<String> of(final ClusterHealth health, final HostIdentity identity) {
         final List<String> lines = new ArrayList<>(problems(health));
         lines.add(identity.line());
+        if (health.problems().stream().anyMatch(problem -> problem.id().equals("engine-down"))) {
+            lines.add("Recent changes: see gatun why, which needs no running engine");
+        }
         return lines;
     }
 

@@ -27,6 +27,7 @@ import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.RingId;
 import org.gatun.ipc.message.VoteQuorumMessages;
+import org.gatun.tools.status.HostIdentity;
 import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.status.StatusText;
 import org.junit.jupiter.api.Test;
@@ -377,6 +378,14 @@ class ClusterHealthTest {
                 RecentChanges.recorded(state).stream()
                         .map(RecentChanges.Change::ring)
                         .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NOT_EXIST,true", "ACCESS,false"})
+    void shouldPointToTheJournalIfTheEngineIsDown(final CsError error, final boolean hasHint) {
+        final ClusterHealth health = ClusterHealth.ofFailure(new CsException("engine", error));
+        final List<String> lines = StatusText.of(health, HostIdentity.read(""));
+        assertEquals(hasHint, lines.getLast().contains("gatun why"));
     }
 
     @ParameterizedTest
