@@ -72,7 +72,7 @@ class RingPageTest {
                         chromium(page.resolveSibling("browser"), page.toUri().toString(), "--dump-dom").stream())
                 .toList();
         final String dom = CommandRunner.run(command, "").orThrow().output();
-        assertTrue(dom.contains("12 layouts, collisions: []"), dom);
+        assertTrue(dom.contains("12 layouts, collisions: [], red: circle,circle,rect,rect."), dom);
     }
 
     @Test

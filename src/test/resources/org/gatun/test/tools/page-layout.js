@@ -9,7 +9,7 @@ function cluster(count, name, linkCount, firstId) {
       return {to: firstId + to, number: position % linkCount, state, rtt_ms: 0.25, loss_percent: 0};
     }).filter(link => link.to !== firstId + index),
   }));
-  const changes = [{at: '2026-01-01T00:00:00Z', ring: '1.9', text: '', members: nodes.map(node => node.id)}];
+  const changes = [{at: '2026-01-01T00:00:00Z', ring: '1.9', text: '', quorate: true, members: nodes.map(node => node.id)}];
   return {status: 'WARNING', problems: [], now: '2026-01-02T00:00:00Z', ring: '1.9', quorate: true,
     quorum_device: {votes: 1, arbiter: name + 'arbiter:5403'}, nodes, unknown_links: [], groups: [], link_findings: [], changes};
 }
@@ -51,4 +51,9 @@ for (const count of [2, 3, 5, 8, 16, 32]) {
     layouts++;
   }
 }
-document.body.textContent = layouts + ' layouts, collisions: [' + found + ']';
+// The two members turn red when they lose quorum, and so does the last part of their history.
+const minority = {...cluster(3, 'node', 1, 1), quorate: false};
+minority.changes.push({at: '2026-01-01T12:00:00Z', ring: '1.d', text: '', quorate: false, members: [1, 2]});
+show(minority);
+const red = [...document.querySelectorAll('circle, rect')].filter(shape => getComputedStyle(shape).fill === 'rgb(179, 38, 30)');
+document.body.textContent = `${layouts} layouts, collisions: [${found}], red: ${red.map(shape => shape.tagName)}.`;

@@ -2,6 +2,7 @@ package org.gatun.tools.status;
 
 import static org.gatun.engine.service.journal.JournalField.GAP;
 import static org.gatun.engine.service.journal.JournalField.MEMBERS;
+import static org.gatun.engine.service.journal.JournalField.QUORUM;
 import static org.gatun.engine.service.journal.JournalField.RING;
 
 import java.time.Instant;
@@ -29,25 +30,29 @@ public final class RecentChanges {
     private static final int MAX_OBSERVED = 32;
     private static final int MAX_LINES = 3;
 
-    /** A change, with the time at which it began or was first observed, and the members after it. */
-    public record Change(String ring, Instant at, List<Integer> members, String text) {}
+    /** A change, with the time at which it began or was first observed, and the members and quorum state after it. */
+    public record Change(String ring, Instant at, List<Integer> members, boolean isQuorate, String text) {}
 
     private final Deque<Change> observed = new ArrayDeque<>();
 
-    /** Records the snapshot's ring if it has changed. */
+    /** Records the snapshot's ring and quorum state if either has changed. */
     public void observe(final EngineState state, final Instant now) {
         final String ring = state.ring().map(RingId::toString).orElse("");
         final List<Integer> members = List.copyOf(state.members());
+        final boolean isQuorate = state.isQuorate();
         final Change last = observed.peekLast();
         if (last == null) {
-            observed.add(new Change(ring, now, members, "first observed, with " + NodeIdFormat.named(members) + '.'));
+            observed.add(new Change(
+                    ring, now, members, isQuorate, "first observed, with " + NodeIdFormat.named(members) + '.'));
         } else if (!last.ring().equals(ring) || !last.members().equals(members)) {
             final String text =
                     difference(last.members(), members, " left; ") + difference(members, last.members(), " joined; ");
-            observed.add(new Change(ring, now, members, text + newRing(members)));
-            if (observed.size() > MAX_OBSERVED) {
-                observed.remove();
-            }
+            observed.add(new Change(ring, now, members, isQuorate, text + newRing(members)));
+        } else if (last.isQuorate() != isQuorate) {
+            observed.add(new Change(ring, now, members, isQuorate, isQuorate ? "quorum gained." : "quorum lost."));
+        }
+        if (observed.size() > MAX_OBSERVED) {
+            observed.remove();
         }
     }
 
@@ -80,15 +85,17 @@ public final class RecentChanges {
         final Timeline timeline = new Timeline(Map.of(state.localNodeId(), journal), state.nodes());
         final List<Change> changes = new ArrayList<>();
         List<Integer> members = List.of();
+        boolean isQuorate = false;
         for (final JournalEntry entry : journal.entries()) {
             if (entry.kind() == Kind.START || entry.has(GAP)) {
                 changes.removeIf(change -> !change.ring().equals(entry.text(RING)));
                 members = changes.isEmpty() ? List.of() : members;
             }
             members = entry.has(MEMBERS) ? entry.nodes(MEMBERS) : members;
+            isQuorate = entry.has(QUORUM) ? !entry.denies(QUORUM) : isQuorate && !members.isEmpty();
             if (!members.isEmpty() && entry.kind() != Kind.RELOAD && entry.kind() != Kind.REFUSAL) {
                 for (final Timeline.Event event : timeline.eventsOf(entry)) {
-                    changes.add(new Change(event.ring(), event.at(), members, event.text()));
+                    changes.add(new Change(event.ring(), event.at(), members, isQuorate, event.text()));
                 }
             }
         }

@@ -169,6 +169,7 @@ public final class StatusJson {
                 .put("at", change.at())
                 .put("ring", change.ring())
                 .put("text", change.text())
+                .put("quorate", change.isQuorate())
                 .put("members", change.members());
     }
 }

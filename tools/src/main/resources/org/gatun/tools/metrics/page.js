@@ -169,7 +169,8 @@ function drawRing(state) {
   svg.append(...svg.querySelectorAll('.DOWN, .DEGRADED'));
   state.nodes.forEach((node, index) => {
     const isUnknown = state.unknown_links.includes(node.id);
-    const group = draw(svg, 'g', {class: 'node' + (node.local ? ' here' : '') + (!node.member ? ' missing' : node.suspect ? ' suspect' : isUnknown ? ' unknown' : '')});
+    const style = !node.member ? ' missing' : !state.quorate ? ' inquorate' : node.suspect ? ' suspect' : isUnknown ? ' unknown' : '';
+    const group = draw(svg, 'g', {class: 'node' + (node.local ? ' here' : '') + style});
     const label = labels[index];
     draw(group, 'circle', {class: 'shape', cx: places[index].x, cy: places[index].y, r: NODE_RADIUS});
     if (node.id <= MAX_ID_IN_CIRCLE) {
@@ -273,11 +274,12 @@ function drawTimeline(state) {
     state.changes.forEach((change, index) => {
       const x = place(change.at);
       const end = index + 1 < state.changes.length ? place(state.changes[index + 1].at) : width;
-      draw(svg, 'rect', {class: change.members.includes(node.id) ? 'member' : 'absent', x, y, width: Math.max(2, end - x - 1), height: 14});
+      const style = !change.members.includes(node.id) ? 'absent' : change.quorate ? 'member' : 'inquorate';
+      draw(svg, 'rect', {class: style, x, y, width: Math.max(2, end - x - 1), height: 14});
     });
   });
-  // A short absence stays visible in a long history.
-  svg.append(...svg.querySelectorAll('.absent'));
+  // A short absence or loss of quorum stays visible in a long history.
+  svg.append(...svg.querySelectorAll('.absent, .inquorate'));
   const y = LINE_HEIGHT * state.nodes.length + 14;
   draw(svg, 'text', {x: 0, y}, new Date(begin).toLocaleString());
   draw(svg, 'text', {x: width, y, 'text-anchor': 'end'}, 'now');

@@ -343,7 +343,8 @@ class ClusterHealthTest {
         final List<String> lines = StatusText.of(
                 ClusterHealth.of(state),
                 state,
-                Collections.nCopies(32, new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), "word ".repeat(40))),
+                Collections.nCopies(
+                        32, new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), true, "word ".repeat(40))),
                 80);
         assertTrue(
                 lines.get(lines.size() - 2).startsWith("Recent ")
@@ -362,9 +363,22 @@ class ClusterHealthTest {
         final List<String> lines = StatusText.of(
                 ClusterHealth.of(state),
                 state,
-                List.of(new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), text)),
+                List.of(new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), true, text)),
                 80);
         assertTrue(lines.getLast().endsWith(text), lines::toString);
+    }
+
+    @Test
+    void shouldGiveEachChangeItsQuorumState() {
+        final String history = "start | formed; at 1000; ring 1.4; members 1; joined 1; quorum no"
+                + " | formed; at 60000; ring 1.8; before 1.4; members 1 2; joined 2; quorum yes; was no"
+                + " | votes; at 120000; ring 1.8; quorum no; was yes";
+        state.statistics().put(MemberReport.JOURNAL.key(state.localNodeId()), CmapValue.ofString(history));
+        assertEquals(
+                List.of(false, true, false),
+                RecentChanges.recorded(state).stream()
+                        .map(RecentChanges.Change::isQuorate)
+                        .toList());
     }
 
     @Test

@@ -151,7 +151,7 @@ class TopViewTest {
     void shouldWrapAChangeAtTheTerminalWidth() {
         final EngineState state = state(0, 0, 0, 0, "");
         final List<RecentChanges.Change> changes =
-                List.of(new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), "word ".repeat(17) + "end"));
+                List.of(new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), true, "word ".repeat(17) + "end"));
         assertTrue(TopView.of(state, state, changes, Instant.EPOCH, 110)
                 .get(9)
                 .text()
