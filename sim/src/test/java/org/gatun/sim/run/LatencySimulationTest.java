@@ -28,7 +28,8 @@ final class LatencySimulationTest {
 
     @ParameterizedTest
     @CsvSource({"5, 5, 200, 2", "8, 8, 200, 4", "5, 3, 8000, 3", "3, 1, 70000, 2"})
-    void shouldKeepTheLatencyForWritersThatWait(final int nodes, final int writers, final int bytes, final double delays) {
+    void shouldKeepTheLatencyForWritersThatWait(
+            final int nodes, final int writers, final int bytes, final double delays) {
         final WriterSimulation result = WriterSimulation.of(nodes, ClusterPlan.Engine.GATUN, writers, bytes);
         assertEquals(delays, result.delays(), delays / 10.0, result::toString);
     }
