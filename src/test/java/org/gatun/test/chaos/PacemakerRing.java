@@ -105,7 +105,7 @@ final class PacemakerRing implements FaultRunner.Ring {
         final ClusterSettings settings = ClusterSettings.DEFAULT
                 .withTransport(plan.transport())
                 .withTokenMs(plan.tokenMs())
-                .with(List.of("token_coefficient: 0", "max_messages: 17"))
+                .with(List.of("token_coefficient: 0", "downcheck: 1000"))
                 .with(plan.totemLines())
                 .with(
                         plan.transport() == ClusterTransport.KNET_IPV4

@@ -116,7 +116,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
                 ClusterSettings.QUICK
                         .withTransport(plan.transport())
                         .withRealTime(true)
-                        .with(List.of("secauth: on", "keyfile: " + keyFile.path(), "max_messages: 10")),
+                        .with(List.of("secauth: on", "keyfile: " + keyFile.path(), "downcheck: 1000")),
                 SHARED_MEMORY_KIB,
                 summary);
         cluster = ring.cluster();
@@ -297,10 +297,10 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
 
     /** Overwrites one digit in place, so that an engine that is starting never reads a truncated file. */
     static void changeSetting(final Cluster cluster, final int version) {
-        final String line = "max_messages: 1" + version % 10;
+        final String line = "downcheck: 100" + version % 10;
         try {
             for (final EngineUnderTest engine : cluster.engines()) {
-                final String text = Files.readString(engine.configuration()).replaceFirst("max_messages: 1.", line);
+                final String text = Files.readString(engine.configuration()).replaceFirst("downcheck: 100.", line);
                 Files.writeString(engine.configuration(), text, StandardOpenOption.WRITE);
             }
         } catch (final IOException e) {
