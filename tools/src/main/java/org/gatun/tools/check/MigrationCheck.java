@@ -46,7 +46,7 @@ public final class MigrationCheck {
                     "Gatun persists the expected votes when they increase; C corosync writes 0 once, and does not start "
                             + "without that file",
             "totem\\.(max_messages|window_size)",
-                    "over knet, Gatun also limits how many bytes a node sends per token visit");
+                    "over knet, Gatun also limits how many bytes a node sends per token visit; without this key, it is faster for writers that wait");
 
     private final MigrationHostState host;
     private final Optional<EngineState> engine;

@@ -94,6 +94,7 @@ final class ReservationHandler {
         state = State.ROTATING;
         table.clear();
         policy.clear();
+        demand = 0;
         clearRequests();
     }
 
