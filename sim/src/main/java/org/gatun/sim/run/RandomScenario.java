@@ -54,6 +54,7 @@ public record RandomScenario(ClusterPlan plan, int steps, boolean corrupts, bool
         plan.load = random.nextBoolean() ? SimWorkload.BIG : SimWorkload.SMALL;
         plan.waitForAll = random.nextInt(5) == 0;
         plan.failRecv = random.nextInt(8) == 0 ? 60 : ClusterPlan.FAIL_RECV;
+        plan.maxMessages = plan.random(22, 0).nextInt(5) == 0 ? 17 : 0;
         final boolean splits = nodes > 1 && random.nextInt(3) == 0;
         plan.engines = Collections.nCopies(
                 nodes, random.nextInt(4) > 0 ? ClusterPlan.Engine.GATUN : ClusterPlan.Engine.C_RULES);

@@ -51,6 +51,11 @@ public record SafetyScenario(ClusterPlan plan, List<List<Fault>> episodes) imple
         plan.steadyWriters = true;
         plan.twoNode = twoNode && !plan.device;
         plan.autoTieBreaker = tieBreaker && !plan.device;
+        if (random.nextInt(5) == 0) {
+            // The defaults, which limit reserved numbers only if they are set.
+            plan.maxMessages = 17;
+            plan.windowSize = random.nextBoolean() ? 50 : 0;
+        }
         return plan;
     }
 
