@@ -39,6 +39,10 @@ enum PacemakerScenario {
     /** A member of a bare quorum gets the token, but no messages. */
     LOSS_IN_BARE_QUORUM(
             new Script("GGGG", UDPU_IPV4).down(4).healthy(1, 2).add(HostFault.MTU_BLACK_HOLE, 3, 0, 3, IN, 600)),
+    /** One of four nodes with a quorum device gets the token, but no long messages. The others need not wait for it. */
+    LOSS_WITH_DEVICE(new Script("GGGG", UDPU_IPV4).device().healthy(1, 2, 3).add(HostFault.MTU_BLACK_HOLE, 4, 0, 6, IN, 600)),
+    /** A node loses its peer and the arbiter, and returns while the peer waits for the device. */
+    RETURN_BEFORE_VOTE(new Script("GG", UDPU_IPV4).device().healthy(2).peers(2, 3).add(HostFault.CUT, 1, 0, 2.4)),
     /** One node of six is 20 ms away. It is the only one that counts, so the latency is its own. */
     FAR_WRITER(new Script("GGGGGG", KNET_IPV4).healthy(6).add(HostFault.DELAY, 6, 0, 6, BOTH, 20)),
     /** An outage begins while the nodes wait for a silent member. */
@@ -119,6 +123,7 @@ enum PacemakerScenario {
         private List<Integer> healthy;
         private List<Integer> peers;
         private List<String> totemLines = List.of();
+        private boolean hasDevice;
         private int tokenMs = 3000;
         private int messageBytes = 1000;
 
@@ -143,6 +148,11 @@ enum PacemakerScenario {
         /** Limits the following network faults to the paths to these nodes. */
         Script peers(final Integer... nodes) {
             peers = List.of(nodes);
+            return this;
+        }
+
+        Script device() {
+            hasDevice = true;
             return this;
         }
 
@@ -185,7 +195,7 @@ enum PacemakerScenario {
         }
 
         PacemakerPlan plan(final String name) {
-            final Quorum quorum = mix.size() == 2 ? Quorum.TWO_NODE : Quorum.MAJORITY;
+            final Quorum quorum = hasDevice ? Quorum.DEVICE : mix.size() == 2 ? Quorum.TWO_NODE : Quorum.MAJORITY;
             return new PacemakerPlan(
                     name,
                     mix,
