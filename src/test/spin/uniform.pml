@@ -54,6 +54,7 @@
  * -DBUG_RESTART_NOT_A_CRASH    a restarted member counts as departed
  * -DNO_EXCUSE                  shows what a restart can lose, or a device that changes sides
  *
+ * The rule for a quorum device holds here, but the engine does not use it: docs/PROTOCOL.md, 2.1, says why.
  * -DFFSPLIT and -DLMS add a quorum device with 1 and N - 1 votes. A node then waits for all members. The device may grant or
  * refuse its vote to each ring that it can make quorate, which covers every tie breaker, heuristic and timeout. A paused node
  * is one that stays in its ring while the others form any number of rings. The checks change:

@@ -10,8 +10,6 @@ import org.gatun.test.engines.EngineKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Trials of {@code bin/chaos writes} on real Gatun rings. */
 @Tag("interop")
@@ -22,29 +20,20 @@ final class LostWritesTest {
 
     @Test
     void shouldLoseNoWriteWhenMinorityIsCutOff() {
-        assertNoLoss(SEED, 3, List.of(5), null);
+        assertNoLoss(SEED, 3, List.of(5));
     }
 
     @Test
     @Tag("full")
     @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldLoseNoWriteInFreshTrials() {
-        assertNoLoss(System.currentTimeMillis() / 1000, 63, List.of(3, 5, 8), null);
+        assertNoLoss(System.currentTimeMillis() / 1000, 63, List.of(3, 5, 8));
     }
 
-    @ParameterizedTest
-    @EnumSource(NetDevice.class)
-    @Tag("full")
-    @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldLoseNoWriteWithAQuorumDevice(final NetDevice device) {
-        assertNoLoss(SEED, 6, List.of(2, 4), device);
-    }
-
-    private static void assertNoLoss(
-            final long seed, final int trials, final List<Integer> sizes, final NetDevice device) {
+    private static void assertNoLoss(final long seed, final int trials, final List<Integer> sizes) {
         final StringBuffer report = new StringBuffer();
         final WriteCampaign campaign =
-                new WriteCampaign(EngineKind.GATUN, 1000, device, line -> report.append(line + "\n"));
+                new WriteCampaign(EngineKind.GATUN, 1000, null, line -> report.append(line + "\n"));
         campaign.run(seed, trials, sizes, 1);
         assertTrue(campaign.hasPassed(), report::toString);
         assertEquals(trials, campaign.outcomes().size(), report::toString);

@@ -40,9 +40,11 @@ enum PacemakerScenario {
     LOSS_IN_BARE_QUORUM(
             new Script("GGGG", UDPU_IPV4).down(4).healthy(1, 2).add(HostFault.MTU_BLACK_HOLE, 3, 0, 3, IN, 600)),
     /** One of four nodes with a quorum device gets the token, but no long messages. The others need not wait for it. */
-    LOSS_WITH_DEVICE(new Script("GGGG", UDPU_IPV4).device().healthy(1, 2, 3).add(HostFault.MTU_BLACK_HOLE, 4, 0, 6, IN, 600)),
+    LOSS_WITH_DEVICE(
+            new Script("GGGG", UDPU_IPV4).device().healthy(1, 2, 3).add(HostFault.MTU_BLACK_HOLE, 4, 0, 6, IN, 600)),
     /** A node loses its peer and the arbiter, and returns while the peer waits for the device. */
-    RETURN_BEFORE_VOTE(new Script("GG", UDPU_IPV4).device().healthy(2).peers(2, 3).add(HostFault.CUT, 1, 0, 2.4)),
+    RETURN_BEFORE_VOTE(
+            new Script("GG", UDPU_IPV4).device().healthy(2).peers(2, 3).add(HostFault.CUT, 1, 0, 2.4)),
     /** One node of six is 20 ms away. It is the only one that counts, so the latency is its own. */
     FAR_WRITER(new Script("GGGGGG", KNET_IPV4).healthy(6).add(HostFault.DELAY, 6, 0, 6, BOTH, 20)),
     /** An outage begins while the nodes wait for a silent member. */

@@ -37,18 +37,10 @@ public interface QuorumRule {
     }
 
     /**
-     * Returns whether two partitions can be quorate at the same time, as with {@code two_node}. Each would complete its
-     * own unconfirmed messages, so the ring follows C corosync's token rules.
+     * Returns whether two quorums need not share a node, as with {@code two_node} or a quorum device. No acknowledgement
+     * then proves that the next quorum has a message, so the ring follows C corosync's token rules.
      */
     default boolean allowsDisjointQuorums() {
-        return false;
-    }
-
-    /**
-     * Returns whether all members must hold a message, because a quorum device may choose which of them continue. Unlike
-     * {@link #hasDevice}, this is also true on a member whose own device is not registered.
-     */
-    default boolean requiresAllMembers() {
         return hasDevice();
     }
 

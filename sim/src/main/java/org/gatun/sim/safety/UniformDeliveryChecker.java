@@ -19,14 +19,12 @@ import org.gatun.sim.plan.ClusterPlan;
  *
  * <p>It uses only the events of CPG clients. A member of the message's ring has missed it if its client was in the group
  * and has reached a later ring without it. A member that stops before that, or has no client, counts as having delivered
- * it. The rule applies to rings of Gatun nodes without {@code two_node}. A ring that needs a quorum device has no such
- * quorum, so all its members must deliver the message.
+ * it. The rule applies to rings of Gatun nodes without {@code two_node} or a quorum device.
  *
  * <p>A node may also <em>carry</em> the last messages of a ring into the next quorate one, if it has never lost its quorum,
  * no member knows of a quorate ring in between, and it has all that any client has received with quorum. Its clients then
  * have the latest state. The last condition is waived if a member has crashed: it may have been the one that the quorum of
- * such a message had in common with the next. The partition that a device chooses carries its messages in the same way. If the
- * device then changes sides, each side may lack what the other has carried. Not thread-safe.
+ * such a message had in common with the next. Not thread-safe.
  */
 public final class UniformDeliveryChecker {
     /** The first line of the error for a violation. */
@@ -54,8 +52,6 @@ public final class UniformDeliveryChecker {
         private long witnessedMs;
         /** The entry of {@link #previousRings} for the witness, at that time. */
         private long previousSeq;
-        /** The members of the witness's last quorate ring, at that time. */
-        private List<Integer> quorum;
 
         private List<ProcessId> group;
         private int tieBreaker;
@@ -71,9 +67,6 @@ public final class UniformDeliveryChecker {
     private final Map<Integer, TreeSet<Long>> quorateRings = new HashMap<>();
     /** For each quorate node, the last earlier quorate ring that a member of its ring knew; 0 after a loss of quorum. */
     private final Map<Integer, Long> previousRings = new HashMap<>();
-
-    /** By node, the members of the last ring that it has reported as quorate. */
-    private final Map<Integer, List<Integer>> quorums = new HashMap<>();
 
     public UniformDeliveryChecker(final ClusterPlan plan) {
         this.plan = plan;
@@ -99,7 +92,6 @@ public final class UniformDeliveryChecker {
             previousRings.remove(node);
             return;
         }
-        quorums.put(node, members);
         quorateRingsOf(node).add(ring.sequence());
         final long previousSeq = members.stream()
                 .flatMap(member -> quorateRingsOf(member).headSet(ring.sequence()).stream())
@@ -146,7 +138,6 @@ public final class UniformDeliveryChecker {
             message.witness = client;
             message.witnessedMs = nowMs;
             message.previousSeq = previousRings.getOrDefault(client.nodeId(), 0L);
-            message.quorum = quorums.getOrDefault(client.nodeId(), receiver.ring.nodes());
             message.group = receiver.group;
             message.tieBreaker = receiver.tieBreaker;
         }
@@ -164,7 +155,7 @@ public final class UniformDeliveryChecker {
      * @throws AssertionError if a message is lost
      */
     public long check() {
-        if (plan.twoNode) {
+        if (plan.twoNode || plan.device) {
             return 0;
         }
         long missed = 0;
@@ -176,7 +167,8 @@ public final class UniformDeliveryChecker {
             final List<Integer> holders = message.ring.nodes().stream()
                     .filter(node -> !hasMissed(node, message))
                     .toList();
-            if (!areEnough(holders, message) && !isCarried(message)) {
+            if (margin(holders) < (plan.autoTieBreaker && holders.contains(message.tieBreaker) ? 0 : 1)
+                    && !isCarried(message)) {
                 throw new AssertionError("%s%nclient %s receives message %d of %s on a quorate node at %d ms, but only"
                                 .formatted(
                                         VIOLATION,
@@ -192,13 +184,6 @@ public final class UniformDeliveryChecker {
         return missed;
     }
 
-    private boolean areEnough(final List<Integer> holders, final Message message) {
-        if (plan.device) {
-            return margin(holders) > 1 || holders.equals(message.ring.nodes());
-        }
-        return margin(holders) >= (plan.autoTieBreaker && holders.contains(message.tieBreaker) ? 0 : 1);
-    }
-
     private boolean isCarried(final Message message) {
         final boolean hasCrash = crashedRings.contains(message.ring.id().sequence());
         return message.previousSeq == message.ring.id().sequence()
@@ -206,7 +191,6 @@ public final class UniformDeliveryChecker {
                         || messages.values().stream()
                                 .noneMatch(other -> other.witness != null
                                         && other.ring.equals(message.ring)
-                                        && !(plan.device && Collections.disjoint(other.quorum, message.quorum))
                                         && hasMissed(message.witness.nodeId(), other)));
     }
 

@@ -1,7 +1,6 @@
 package org.gatun.sim.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,7 +48,6 @@ final class CutOffSenderTest implements SimObserver {
     }
 
     private final Set<Integer> quorate = new HashSet<>();
-    private final Set<Integer> notifiedOfLoss = new HashSet<>();
     /** For each node, whether it was quorate when it received its last message. */
     private final Map<Integer, Boolean> quorateAtDelivery = new HashMap<>();
 
@@ -138,50 +136,9 @@ final class CutOffSenderTest implements SimObserver {
 
     @Test
     void shouldWaitForTheDecisionOfAQuorumDevice() {
-        play(withDevice(2), cluster -> expectLossOfQuorumFirst(cluster, List.of(2), 2, Senders.WRITER));
-    }
-
-    /** Both halves write, and the cluster's checker compares what they deliver. */
-    @ParameterizedTest
-    @ValueSource(ints = {2, 4})
-    void shouldCompleteOnlyTheWritesOfTheHalfThatTheDeviceChooses(final int nodes) {
-        play(withDevice(nodes), cluster -> {
-            final Fault cut = writeInBothHalves(cluster);
-            cluster.await("the deliveries", () -> quorateAtDelivery.size() == nodes);
-            cluster.end(cut);
-            awaitAll(cluster);
-            cluster.checkUniformDelivery();
-            quorateAtDelivery.forEach((node, has) -> assertEquals(node <= nodes / 2, has, "node " + node));
-            assertFalse(notifiedOfLoss.contains(1));
-        });
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {2, 4})
-    void shouldDeliverAfterOneRoundTripWithADevice(final int nodes) {
-        play(withDevice(nodes), cluster -> {
-            warmUp(cluster, 1, Senders.WRITER);
-            send(cluster, 1);
-            assertEquals(2, (double) latencyNs / DELAY_NS, 0.1);
-        });
-    }
-
-    private static ClusterPlan withDevice(final int nodes) {
-        final ClusterPlan plan = new ClusterPlan(1, nodes);
+        final ClusterPlan plan = new ClusterPlan(1, 2);
         plan.device = true;
-        return plan;
-    }
-
-    /** Cuts the ring in half, lets each node use a reserved number, and returns the cut. */
-    private Fault writeInBothHalves(final SimCluster cluster) {
-        final int half = cluster.hosts().size() / 2;
-        warmUp(cluster, 1, Senders.ALL);
-        quorateAtDelivery.clear();
-        notifiedOfLoss.clear();
-        final Fault cut = cut(cluster, (from, to) -> from <= half != to <= half);
-        cluster.hosts().forEach(host -> host.clients.sendBulk(1, 100));
-        cluster.run(1);
-        return cut;
+        play(plan, cluster -> expectLossOfQuorumFirst(cluster, List.of(2), 2, Senders.WRITER));
     }
 
     @ParameterizedTest
@@ -277,11 +234,6 @@ final class CutOffSenderTest implements SimObserver {
         } else {
             quorate.remove(node);
         }
-    }
-
-    @Override
-    public void applicationLostQuorum(final long nowNs, final int node) {
-        notifiedOfLoss.add(node);
     }
 
     @Override

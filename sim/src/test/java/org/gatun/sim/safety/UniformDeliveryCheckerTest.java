@@ -98,31 +98,6 @@ final class UniformDeliveryCheckerTest {
     }
 
     @Test
-    void shouldRejectDeliveryByAHalfBeforeTheDeviceHasChosenIt() {
-        plan.device = true;
-        report(8, 1, 2, 3, 4);
-        deliverOnlyOn(1, 4);
-        assertLost();
-    }
-
-    @Test
-    void shouldAcceptDeliveryByTheHalfThatTheDeviceHasChosen() {
-        plan.device = true;
-        report(8, 1, 2, 3, 4);
-        report(10, 1, 4);
-        deliverOnlyOn(1, 4);
-        assertEquals(1, checker.check());
-    }
-
-    @Test
-    void shouldRequireAllMembersOfARingThatNeedsTheDevice() {
-        plan.device = true;
-        ring(10, 1, 4);
-        deliverOnlyOn(4);
-        assertLost();
-    }
-
-    @Test
     void shouldCountVotes() {
         deliverOnlyOn(2, 3, 4);
         plan.votes = List.of(3, 1, 1, 1);
@@ -203,8 +178,11 @@ final class UniformDeliveryCheckerTest {
     }
 
     @Test
-    void shouldNotApplyWithTwoNode() {
+    void shouldNotApplyIfQuorumsNeedNotIntersect() {
         deliverOnlyOn(4);
+        plan.device = true;
+        assertEquals(0, checker.check());
+        plan.device = false;
         plan.twoNode = true;
         assertEquals(0, checker.check());
     }

@@ -67,16 +67,6 @@ public final class CmapService extends Service {
         }
     }
 
-    /**
-     * corosync-qdevice reads cmap after a reload, and cannot vote meanwhile. A ring of Gatun nodes delivers an unconfirmed
-     * reload just before the synchronisation, which would then wait for that vote until {@code sync_timeout}.
-     */
-    @Override
-    public boolean isBlockedBySync() {
-        return context.config().getU8("runtime.votequorum.qdevice_can_operate", 0) == 0
-                || !context.control().supportsSafeDelivery();
-    }
-
     @Override
     public void start(final ServiceContext serviceContext) {
         context = serviceContext;

@@ -215,8 +215,7 @@ final class QuorumCalculator {
                         .collect(Collectors.toUnmodifiableMap(node -> node.id, node -> node.votes)),
                 threshold(members),
                 isRegistered ? deviceVotes : 0,
-                settings.twoNode() && memberCount() <= 2,
-                device.votes > 0 || isRegistered);
+                settings.twoNode() && memberCount() <= 2 || isRegistered || device.votes > 0);
     }
 
     /** Returns the test of a partition that has split off from the given members. */

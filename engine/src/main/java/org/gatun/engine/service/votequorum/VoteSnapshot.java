@@ -9,15 +9,10 @@ import org.gatun.engine.totem.QuorumRule;
  *
  * @param votes the votes of the nodes that may count, by node id
  * @param deviceVotes the most that the quorum device can add, or 0 if none is registered
- * @param allowsDisjointQuorums whether {@code two_node} is in effect
- * @param requiresAllMembers whether a quorum device has votes, or is registered
+ * @param allowsDisjointQuorums whether {@code two_node} is in effect, or a quorum device has votes
  */
 record VoteSnapshot(
-        Map<Integer, Integer> votes,
-        QuorumThreshold threshold,
-        int deviceVotes,
-        boolean allowsDisjointQuorums,
-        boolean requiresAllMembers)
+        Map<Integer, Integer> votes, QuorumThreshold threshold, int deviceVotes, boolean allowsDisjointQuorums)
         implements QuorumRule {
     @Override
     public Outcome apply(final int[] partition) {

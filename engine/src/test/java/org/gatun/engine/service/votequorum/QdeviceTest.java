@@ -12,15 +12,12 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.service.cmap.CmapService;
-import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;
-import org.gatun.ipc.server.RequestRateLimit;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -120,33 +117,6 @@ final class QdeviceTest {
         assertEquals(QuorumRule.Outcome.LOST, rule.apply(new int[] {1}));
         assertEquals(QuorumRule.Outcome.DEVICE_DECIDES, rule.apply(new int[] {1, 2}));
         assertEquals(QuorumRule.Outcome.UNCHANGED, rule.apply(new int[] {1, 2, 3}));
-    }
-
-    @Test
-    void shouldRequireAllMembersWhetherOrNotTheDeviceVotes() {
-        startCluster(4, ONE_VOTE);
-        for (final Runnable step : new Runnable[] {
-            () -> register(1, "net"),
-            () -> poll(1, "net", true, ringId),
-            () -> poll(1, "net", false, ringId),
-            () -> unregister(1, "net")
-        }) {
-            step.run();
-            for (int node = 1; node <= 2; node++) {
-                assertTrue(ring.node(node).ring().quorumRule().requiresAllMembers());
-                assertFalse(ring.node(node).ring().quorumRule().allowsDisjointQuorums());
-            }
-        }
-    }
-
-    @Test
-    void shouldServeCmapDuringASynchronisationOnlyWithADevice() {
-        for (final boolean hasDevice : new boolean[] {true, false}) {
-            startCluster(2, hasDevice ? ONE_VOTE : Map.of());
-            ring.node(1).manager().load(new CmapService(new StatisticsMap()));
-            ring.wire().install(1);
-            assertEquals(hasDevice, ring.node(1).sessions().rate(CmapService.ID) != RequestRateLimit.OFF_2);
-        }
     }
 
     @Test

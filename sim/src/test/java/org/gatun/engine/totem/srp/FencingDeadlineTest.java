@@ -540,56 +540,6 @@ final class FencingDeadlineTest {
         }
     }
 
-    /** Both nodes have an unconfirmed message. The paused one returns before the arbiter has given it up. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void shouldReportNoLossToASurvivorThatWaitsForTheDevice(final int id) {
-        try (ScriptedRing cluster = busyRing(2, 1, false)) {
-            final ScriptedNode survivor = cluster.node(id);
-            final ScriptedNode paused = cluster.node(3 - id);
-            for (int i = 0; i < 6; i++) {
-                cluster.node(1 + i % 2).send(1);
-                cluster.run(100);
-            }
-            survivor.holdsSynchronisation = true;
-            cluster.loss = hop -> true;
-            cluster.nodes.forEach(node -> node.send(2));
-            cluster.run(1);
-            paused.pause();
-            cluster.runUntil("a ring of one", deadlineMs(cluster), all -> survivor.operational(id));
-            survivor.holdsSynchronisation = false;
-            cluster.loss = hop -> false;
-            paused.resume(false);
-            cluster.runUntil(
-                    "the merge", deadlineMs(cluster), all -> survivor.operational(1, 2) && paused.operational(1, 2));
-            assertTrue(survivor.firstHeldEvent >= 0);
-            assertFalse(survivor.hasContestedMessages);
-            assertTrue(paused.hasContestedMessages);
-        }
-    }
-
-    @Test
-    void shouldPreferTheLargerOfTwoPartitionsThatWaitForTheDevice() {
-        try (ScriptedRing cluster = busyRing(3, 2, false)) {
-            for (int i = 0; i < 6; i++) {
-                cluster.node(1 + i % 2).send(1);
-                cluster.run(100);
-            }
-            cluster.nodes.forEach(node -> node.holdsSynchronisation = true);
-            cluster.loss = hop -> (hop.from() == 1) != (hop.to().id == 1);
-            cluster.node(1).send(2);
-            cluster.node(2).send(2);
-            cluster.run(deadlineMs(cluster));
-            assertTrue(cluster.node(2).operational(2, 3));
-            cluster.loss = hop -> false;
-            cluster.run(timeoutMs(cluster));
-            for (final ScriptedNode node : cluster.nodes) {
-                assertTrue(node.firstHeldEvent >= 0);
-                assertEquals(node.id == 1, node.hasContestedMessages);
-            }
-        }
-    }
-
     /** A ring of node 1 alone would compete with node 2 for the device's vote. */
     @Test
     void shouldMergeAtOnceWithAQuorumDevice() {
@@ -599,9 +549,9 @@ final class FencingDeadlineTest {
             cluster.runUntil(
                     "the eviction", deadlineMs(cluster), all -> all.node(2).operational(2));
             cluster.run(100);
-            assertTrue(reportsLoss(cluster, new int[] {1, 2}, 1));
-            assertTrue(cluster.node(1).views.stream()
-                    .allMatch(view -> view.members().size() == 2));
+            assertFalse(reportsLoss(cluster, new int[] {1, 2}, 1));
+            cluster.run(100);
+            assertTrue(cluster.node(2).events.contains("1:2"));
         }
     }
 

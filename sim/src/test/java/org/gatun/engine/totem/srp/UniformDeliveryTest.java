@@ -33,18 +33,6 @@ final class UniformDeliveryTest {
 
     private static final int WRITE = 77;
 
-    private static final QuorumRule TWO_NODE = new QuorumRule() {
-        @Override
-        public Outcome apply(final int[] partition) {
-            return Outcome.UNCHANGED;
-        }
-
-        @Override
-        public boolean allowsDisjointQuorums() {
-            return true;
-        }
-    };
-
     /** Returns a quorate ring whose reservation belongs to the given senders, or to the last if it has sent a burst. */
     private static ScriptedRing ring(final int size, final int... senders) {
         final ScriptedRing cluster = new ScriptedRing(size, RingSettings.ofThreeNodes());
@@ -101,7 +89,7 @@ final class UniformDeliveryTest {
     @Test
     void shouldNotDeliverWhatTheTokenHasNumberedInAMinority() {
         try (ScriptedRing cluster = ring(5)) {
-            cluster.node(5).ring.updateQuorumRule(TWO_NODE);
+            cluster.node(5).ring.updateQuorumRule(new FencingDeadlineTest.Majority(5, 1));
             cluster.run(STALL_MS);
             cluster.loss = apart(1, 2);
             cluster.node(2).send(WRITE);
@@ -284,23 +272,6 @@ final class UniformDeliveryTest {
         }
     }
 
-    /** The device is added to the running ring. */
-    @ParameterizedTest
-    @CsvSource({"2, 1", "3, 2", "4, 1", "4, 3", "8, 1"})
-    void shouldWaitForAllMembersWithAQuorumDevice(final int size, final int deviceVotes) {
-        try (ScriptedRing cluster = ring(size, 1, 1, 1, 1)) {
-            final QuorumRule rule = new FencingDeadlineTest.Majority(size, deviceVotes);
-            cluster.nodes.forEach(node -> node.ring.updateQuorumRule(rule));
-            cluster.loss = hop -> hop.to().id == 2 && hop.type() == TotemHeader.MCAST;
-            cluster.node(1).send(WRITE);
-            cluster.run(100);
-            assertEquals(List.of(), nodesWith(cluster, "1:77"));
-            cluster.loss = hop -> false;
-            cluster.run(STALL_MS);
-            assertEquals(size, nodesWith(cluster, "1:77").size());
-        }
-    }
-
     /** A field is corrupted once, in a frame that node 2 receives. Its next message reaches no other node. */
     @ParameterizedTest
     @CsvSource({"token aru, 21, 2147483647", "token confirmed, 73, 1000", "acknowledgement delivered, 49, 1000"})
@@ -342,11 +313,11 @@ final class UniformDeliveryTest {
         }
     }
 
-    /** Only node 2 has {@code two_node} yet. Its message waits for the next ring, as with C corosync. */
+    /** Only node 2 knows of the quorum device yet. Its message waits for the next ring, as with C corosync. */
     @Test
     void shouldNumberOnlyWithTheTokenIfTwoQuorumsNeedNotShareANode() {
         try (ScriptedRing cluster = ring(2, 2, 2, 2, 2)) {
-            cluster.node(2).ring.updateQuorumRule(TWO_NODE);
+            cluster.node(2).ring.updateQuorumRule(new FencingDeadlineTest.Majority(2, 1));
             final long reserved = cluster.node(1).statistic("engine.reserved_frames");
             cluster.loss = hop -> true;
             cluster.node(2).send(WRITE);

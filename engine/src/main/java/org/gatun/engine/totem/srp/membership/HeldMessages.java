@@ -1,6 +1,5 @@
 package org.gatun.engine.totem.srp.membership;
 
-import java.util.OptionalInt;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.wire.CommitToken;
@@ -13,11 +12,9 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * <p>The <em>survivors</em> are the transitional members of that ring. Their messages are <em>contested</em> if:
  *
  * <ol>
- *   <li>a newcomer knows of a later quorate ring. A quorate ring has a member of each, unless a device has changed sides;
+ *   <li>a newcomer knows of a later quorate ring. Quorums intersect, so a quorate ring has a member of each;
  *   <li>the members that have departed and have not restarted are a quorum, which may have delivered more; or
- *   <li>a newcomer may have other unconfirmed messages of the same ring. The node that has left that ring first yields,
- *       as it was about to lose its quorum. But nodes that wait for a quorum device may be the healthy ones. All then yield
- *       to the largest partition of those, which the device usually prefers too.
+ *   <li>a newcomer may have other unconfirmed messages of the same ring. The node that has left that ring first yields.
  * </ol>
  *
  * A member that has restarted counts as crashed: what it knew is lost.
@@ -33,7 +30,6 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  */
 final class HeldMessages {
     private final RingContext ring;
-    private final NodeSet members = new NodeSet();
     private final NodeSet survivors = new NodeSet();
     /** The other members of the messages' ring, except for those that have shown that they know nothing of it. */
     private final NodeSet departed = new NodeSet();
@@ -47,7 +43,6 @@ final class HeldMessages {
     /** Called if the installed ring ends with unconfirmed messages, before the next one is installed. */
     void hold(final NodeSet transitional) {
         ringSeq = ring.oldRing.seq();
-        members.set(ring.members());
         survivors.set(transitional);
         departed.setDifference(ring.members(), transitional);
     }
@@ -85,46 +80,16 @@ final class HeldMessages {
                 || ring.keepsQuorum(others);
     }
 
-    /**
-     * Returns the first node of the largest partition that held messages of the same ring before this merge, if a quorum
-     * device could have chosen such nodes. All members find the same one, whether or not their own device is registered.
-     */
-    private OptionalInt preferredHolder(final CommitToken token) {
-        final NodeSet waiting = new NodeSet();
-        int preferred = 0;
-        int largest = 0;
-        for (int i = 0; i < token.members.size(); i++) {
-            if (token.heldSeq[i] == ringSeq) {
-                waiting.add(token.members.get(i));
-                int size = 0;
-                for (int j = 0; j < token.members.size(); j++) {
-                    size += token.comesFrom(j, token.oldRep[i], token.oldSeq[i]) ? 1 : 0;
-                }
-                preferred = size > largest ? token.members.get(i) : preferred;
-                largest = Math.max(largest, size);
-            }
-        }
-        final NodeSet others = new NodeSet();
-        others.setDifference(members, waiting);
-        return waiting.size() > 0 && ring.quorumRule().requiresAllMembers() && !ring.keepsQuorum(others)
-                ? OptionalInt.of(preferred)
-                : OptionalInt.empty();
-    }
-
     /** Applies rules 1 and 3, and removes the restarted members from {@link #departed}. */
     private boolean isContestedBy(final CommitToken token, final NodeSet newcomers) {
-        final OptionalInt preferred = preferredHolder(token);
-        if (preferred.isPresent() && !survivors.contains(preferred.getAsInt())) {
-            return true;
-        }
-        final boolean yields = preferred.isEmpty() && ring.oldRing.seq() != ringSeq;
+        final boolean hasLeftEarlier = ring.oldRing.seq() != ringSeq;
         for (final int nodeId : newcomers.toArray()) {
             final int i = token.members.indexOf(nodeId);
             final boolean isRival =
                     !survivors.contains(nodeId) && (token.oldSeq[i] == ringSeq || token.heldSeq[i] == ringSeq);
             // A member that has lost its ring id file numbers its later rings from the start.
             final boolean hasRenumbered = departed.contains(nodeId) && token.oldSeq[i] < ringSeq;
-            if (token.quorateSeq[i] > (hasRenumbered ? 0 : ringSeq) || yields && isRival) {
+            if (token.quorateSeq[i] > (hasRenumbered ? 0 : ringSeq) || hasLeftEarlier && isRival) {
                 return true;
             }
             if (token.quorateSeq[i] < ringSeq) {

@@ -33,9 +33,8 @@ public final class AcknowledgementTable {
         setRule(QuorumRule.NONE);
     }
 
-    /** Sets the votes. With a quorum device, or if only a tie breaker makes the ring quorate, a quorum is all members. */
-    public void setRule(final QuorumRule latest) {
-        final QuorumRule rule = latest.requiresAllMembers() ? QuorumRule.NONE : latest;
+    /** Sets the votes. If only a tie breaker makes the ring quorate, a quorum is all members. */
+    public void setRule(final QuorumRule rule) {
         long total = 0;
         long fewest = Integer.MAX_VALUE;
         for (int i = 0; i < ring.members().size(); i++) {

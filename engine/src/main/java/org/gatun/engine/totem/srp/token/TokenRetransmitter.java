@@ -64,15 +64,14 @@ public final class TokenRetransmitter {
 
     /**
      * With a C member, early retransmissions must not disturb a recovery, or the {@link MixedRingPacer}. They can also end
-     * a burst of loss in one direction only, which splits the ring. That must not happen if either side could be quorate.
+     * a burst of loss in one direction only, which splits the ring. That must not happen if both sides would be quorate.
      */
     private boolean mayRetransmitEarly() {
         return ring.successor() != ring.myId
                 && (!ring.hasCMember()
                         || ring.state() == RingState.OPERATIONAL
                                 && !pacer.mayDelay()
-                                && !ring.quorumRule().allowsDisjointQuorums()
-                                && !ring.quorumRule().requiresAllMembers());
+                                && !ring.quorumRule().allowsDisjointQuorums());
     }
 
     /**
