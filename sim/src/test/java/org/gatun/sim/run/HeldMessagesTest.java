@@ -126,7 +126,10 @@ final class HeldMessagesTest {
 
     /** Returns the faults of a node that is cut off, paused and evicted, and whose clients resume after its engine. */
     private static List<Fault> lateClient(final ClusterPlan plan, final int lateMs, final boolean readsQuorumFirst) {
+        // The node's packets are lost first, so that its last write reaches no other node.
+        final List<Fault.Path> outbound = Fault.paths(plan.nodes(), (from, _) -> from == 2);
         return List.of(
+                new Fault(FaultKind.CUT, FAULT_MS - 1, FAULT_MS + 1, List.of(2), outbound, Fault.ALL_LINKS, 0),
                 fault(plan, FaultKind.CUT, 2, FAULT_MS, RESUME_MS - 1),
                 fault(plan, FaultKind.PAUSE, 2, FAULT_MS + 300, RESUME_MS),
                 Fault.ofNode(FaultKind.LATE_CLIENT, 2, readsQuorumFirst ? 0 : 1)
