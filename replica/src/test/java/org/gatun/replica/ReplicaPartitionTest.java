@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateLostException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Partitions at the moments at which voters change or states of different identities meet. */
@@ -78,6 +79,7 @@ class ReplicaPartitionTest {
 
     /** Nodes 1 and 2 are a majority of the old voters, and the others are all of the new ones. */
     @Test
+    @Tag("full")
     void shouldNeverCommitOnBothSidesOfAPartitionDuringAChangeOfVoters() {
         for (int seed = 0; seed < 600; seed++) {
             start(MAX_NODES, seed);

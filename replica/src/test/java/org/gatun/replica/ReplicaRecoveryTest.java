@@ -24,6 +24,7 @@ import org.gatun.ReplicaStatus;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.replica.ReplicaHost.Worker;
 import org.gatun.replica.SimulatedGroup.Process;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -74,6 +75,7 @@ class ReplicaRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
+    @Tag("full")
     void shouldLoseCommandsOnlyWithTheIdentityOfTheState(final int count) throws IOException {
         nodes = count;
         final int newStates = runAll();

@@ -125,6 +125,7 @@ final class DeterminismTest {
 
     /** Another JVM has a different {@code Set.of} iteration order and different identity hash codes. */
     @Test
+    @Tag("full")
     void shouldProduceSameDigestsInAnotherJvm() throws IOException, InterruptedException {
         assertSameDigestsInAnotherJvm(SEEDS);
     }

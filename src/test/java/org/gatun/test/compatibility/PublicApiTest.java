@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.gatun.test.hosts.CheckoutPaths;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ class PublicApiTest {
         ONE, TWO             | ONE
         default 3            | ''
         """)
+    @Tag("full")
     void shouldDetectABreakingChange(final String from, final String to) throws IOException {
         assertNotEquals(List.of(), PublicApi.changes(list(SAMPLE), list(SAMPLE.replace(from, to))));
     }

@@ -58,6 +58,7 @@ class AgreedOrderTest extends SharedRingTestBase {
     }
 
     @Test
+    @Tag("full")
     void shouldDeliverSameSequenceWhenNetworkIsClean() {
         assertAllDeliver(load(FULL_LOAD));
     }

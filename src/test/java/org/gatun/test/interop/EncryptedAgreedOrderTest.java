@@ -5,6 +5,7 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -15,6 +16,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EncryptedAgreedOrderTest extends AgreedOrderTest {
     static Stream<EngineMix> mixes() {
         return EngineMix.selected("GCC", "CGG", "LCL");
+    }
+
+    @Test
+    @Tag("full")
+    @Override
+    void shouldDeliverSameSequenceWhenNetworkReordersAndDuplicates() {
+        super.shouldDeliverSameSequenceWhenNetworkReordersAndDuplicates();
     }
 
     /** Returns a low loss rate, because a knet frame spans up to 47 packets that must all arrive. */

@@ -10,11 +10,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that the checker detects each mutation of a correct trace as a violation of the expected properties. */
+@Tag("full")
 final class FalsifiedTraceTest {
     private static final int SEEDS = 300;
     private static final int MIN_APPLICATIONS = 10;

@@ -23,6 +23,7 @@ import org.gatun.engine.transport.knet.host.CryptoProviders;
 import org.gatun.natives.crypto.CryptoProvider;
 import org.gatun.natives.crypto.CryptoProvider.Aead;
 import org.gatun.natives.memory.SegmentView;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,7 @@ class AeadTest {
 
     @ParameterizedTest
     @EnumSource(Crypto.class)
+    @Tag("full")
     void shouldSealATailLikeTheSameBytesInPlace(final Crypto library) throws GeneralSecurityException {
         final byte[] plain = new byte[FRAME + 100];
         new Random(1).nextBytes(plain);
