@@ -28,6 +28,9 @@ final class CmapConnection {
     private boolean usesStatistics;
     private int lastIndex;
 
+    /** The statistic whose length the last read asked for, or {@code null}. */
+    private Map.Entry<String, ConfigValue> measured;
+
     CmapConnection(final ConfigMap config, final StatisticsMap statistics) {
         this.config = config;
         this.statistics = statistics;
@@ -54,6 +57,31 @@ final class CmapConnection {
     /** Returns the value of a key, or {@code null} if the key does not exist. */
     ConfigValue get(final String key) {
         return usesStatistics ? statistics.get(key) : config.get(key);
+    }
+
+    /**
+     * Returns the value for a client's read, or {@code null} if the key does not exist. libcmap reads a string in two
+     * requests, first its length and then its bytes. If a statistic has grown in between, the second gets the value that
+     * the first has measured.
+     *
+     * @param capacity the size of the client's buffer in bytes, or 0 if it asks for the length
+     */
+    ConfigValue read(final String key, final long capacity) {
+        final ConfigValue value = get(key);
+        final Map.Entry<String, ConfigValue> previous = measured;
+        measured = null;
+        if (!usesStatistics || value == null) {
+            return value;
+        }
+        if (capacity == 0) {
+            measured = Map.entry(key, value);
+            return value;
+        }
+        return capacity < value.length()
+                        && previous != null
+                        && previous.getKey().equals(key)
+                ? previous.getValue()
+                : value;
     }
 
     /** Sets a key. A {@code null} value represents a request whose value length does not match its type. */

@@ -166,7 +166,7 @@ public final class CmapService extends Service {
 
     private void get(final ClientSession session, final MessageReader request) {
         final long capacity = request.getLong(CmapMessages.GET_VALUE_LENGTH);
-        final ConfigValue value = connection(session).get(request.getName(CmapMessages.KEY));
+        final ConfigValue value = connection(session).read(request.getName(CmapMessages.KEY), capacity);
         writer.begin(CmapMessages.GET_RESPONSE_VALUE);
         CsError error = CsError.OK;
         if (value == null) {

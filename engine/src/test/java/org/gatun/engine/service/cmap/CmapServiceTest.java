@@ -128,6 +128,22 @@ final class CmapServiceTest {
         return keys;
     }
 
+    @Test
+    void shouldReturnMeasuredStringIfStatisticGrowsBetweenTwoRequests() {
+        final StringBuilder text = new StringBuilder();
+        statistics.add(
+                "stats.growing", () -> ConfigValue.ofString(text.append('x').toString()));
+        assertEquals(CsError.OK, error(handleCall(CmapMessages.SET_CURRENT_MAP, CmapMessages.MAP_STATS)));
+
+        final long length = Marshal.getLong(get("stats.growing", 0), CmapMessages.GET_RESPONSE_VALUE_LENGTH);
+        final String measured = text.toString();
+        final MemorySegment response = get("stats.growing", length);
+
+        assertEquals(CsError.OK, error(response));
+        assertEquals(measured, response.getString(CmapMessages.GET_RESPONSE_VALUE));
+        assertEquals(CsError.INVALID_PARAM, error(get("stats.growing", length)));
+    }
+
     private List<String> events() {
         final List<String> texts = new ArrayList<>();
         for (final MemorySegment event : session.takeEvents()) {
