@@ -90,6 +90,41 @@ final class HeldMessagesTest {
         assertTrue(healthy.stream().noneMatch(history.applicationLosses::containsKey), history::toString);
     }
 
+    /**
+     * Two hosts of a bare quorum are reset. The second returns long after the first, at any phase of the probes, which are
+     * 210 ms apart. The token timeout is 5.6 s.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {5300, 5330, 5360, 5390, 5420, 5450, 5480})
+    void shouldGiveEachRestartedMemberTimeToMerge(final int downMs) {
+        final ClusterPlan plan = new ClusterPlan(1, 6);
+        plan.links = 1;
+        plan.encrypted = true;
+
+        checkedHistory(play(
+                plan,
+                List.of(
+                        fault(plan, FaultKind.SHUTDOWN, 1, 0, 10_000),
+                        fault(plan, FaultKind.SHUTDOWN, 2, 0, 10_000),
+                        fault(plan, FaultKind.CRASH, 5, FAULT_MS, FAULT_MS + 100),
+                        fault(plan, FaultKind.CRASH, 3, FAULT_MS, FAULT_MS + downMs))));
+    }
+
+    /** A bare quorum loses a second host so late that its timeout would end after the fencing deadline. */
+    @ParameterizedTest
+    @ValueSource(ints = {7500, 11_000})
+    void shouldKeepAMinorityTogetherAtItsFencingDeadline(final int laterMs) {
+        final ClusterPlan plan = new ClusterPlan(1, 6);
+
+        checkedHistory(play(
+                plan,
+                List.of(
+                        fault(plan, FaultKind.SHUTDOWN, 4, 0, RESUME_MS + 2000),
+                        fault(plan, FaultKind.SHUTDOWN, 6, 0, RESUME_MS + 2000),
+                        fault(plan, FaultKind.CRASH, 1, FAULT_MS, RESUME_MS),
+                        fault(plan, FaultKind.CRASH, 3, FAULT_MS + laterMs, RESUME_MS))));
+    }
+
     /** Node 3 is quorate as soon as it starts. The writers must learn of that, but no membership need change for it. */
     @Test
     void shouldKeepHealthyNodesTogetherIfARestartedNodeIsQuorateFirst() {

@@ -244,9 +244,14 @@ public final class FencingDeadline {
         return true;
     }
 
-    /** Returns whether the deadline will expire by the given time because too few nodes are present, unless more return. */
-    boolean expiresInMinorityBy(final long timeNs) {
-        return !isEvicted && timeNs - deadlineNs >= 0 && !mayWait(timeNs);
+    /**
+     * Returns whether the deadline will expire within one retransmission period because too few nodes are present, unless
+     * more return. The nodes that reach each other then stop waiting for the rest, and so give up their quorum together
+     * instead of each alone. Their deadlines differ by one token hold at most, which is shorter than that period.
+     */
+    boolean expiresSoonInMinority(final long nowNs) {
+        final long soonNs = nowNs + ring.parameters().tokenRetransmit() * NANOS_PER_MS;
+        return state == State.RUNNING && !isEvicted && soonNs - deadlineNs >= 0 && !mayWait(soonNs);
     }
 
     private boolean mayWait(final long nowNs) {

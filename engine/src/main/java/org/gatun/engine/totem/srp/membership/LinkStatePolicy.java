@@ -1,7 +1,9 @@
 package org.gatun.engine.totem.srp.membership;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.FailureDetector;
@@ -22,7 +24,8 @@ import org.gatun.engine.totem.srp.wire.PeerStatus;
  * <ol>
  * <li>It has left or withdrawn.
  * <li>It has exited, and the nodes that remain are quorate by themselves; see {@link #exclude}.
- * <li>It belongs in another clique, and a timeout has expired; see {@link ConnectivityGraph#isSeparated}.
+ * <li>It belongs in another clique, and a timeout has expired ({@link ConnectivityGraph#isSeparated}), or the
+ * fencing deadline is about to ({@link FencingDeadline#expiresSoonInMinority}).
  * <li>It is a member, has installed a later ring without this node, and is not about to merge again.
  * <li>It is not a member, does not belong in the next ring, and the gather has waited a consensus timeout for it, or
  * a peer has stopped waiting for it, or a member is excluded.
@@ -60,8 +63,8 @@ final class LinkStatePolicy {
     private long gatherGrewNs;
     /** When the current gather needs probes. */
     private long probesDueNs;
-    /** Time of the last tick at which no member had installed a ring without this node. */
-    private long notEvictedNs;
+    /** For each member that has installed a ring without this node and cannot merge with it, since when that has held. */
+    private final Map<Integer, Long> unmergeableSinceNs = new HashMap<>();
 
     /** The last member that was found in another ring, or 0. */
     private int strayMember;
@@ -203,12 +206,12 @@ final class LinkStatePolicy {
         if (wasPaused(nowNs)) {
             // This process was paused, and has yet to read what the others sent meanwhile.
             detector.onPause(lastTickNs, nowNs);
-            notEvictedNs = nowNs;
+            unmergeableSinceNs.clear();
         }
         lastTickNs = nowNs;
         if (graph == null) {
             probingSinceNs = nowNs;
-            notEvictedNs = nowNs;
+            unmergeableSinceNs.clear();
         }
         final boolean isGathering = ring.state() != RingState.OPERATIONAL;
         if (excluded.size() > 0 || !missingLinks.isEmpty() || !reportedLinks.isEmpty()) {
@@ -252,24 +255,18 @@ final class LinkStatePolicy {
         excluded.clear();
         reportedExits.clear();
         final boolean hasWaited = nowNs - gatherGrewNs >= detector.consensusNs();
-        // A node that returns from a pause needs a few probes before the others admit it again. It waits for that
-        // only if it might be quorate alone. A recovery shows that the merge is under way, even if the probes are slow.
-        final boolean hadTimeToMerge =
-                nowNs - notEvictedNs >= detector.silenceNs() && ring.state() != RingState.RECOVERY;
-        boolean evicted = false;
+        final boolean isOutOfTime = deadline.expiresSoonInMinority(nowNs);
         for (int i = 0; i < candidates.size(); i++) {
             final int nodeId = candidates.get(i);
-            final boolean movedOn = ring.members().contains(nodeId) && graph.hasMovedOn(nodeId);
-            evicted |= movedOn;
+
             final boolean unwanted = ring.members().contains(nodeId)
-                    ? movedOn
-                            && !graph.canMergeWith(nodeId)
-                            && (hadTimeToMerge || graph.hasLossTimeout(nodeId) || graph.isInMajorityRing(nodeId))
+                    ? hasMovedOnForGood(nodeId, nowNs)
                     : (hasWaited || excludedByPeers.contains(nodeId))
                             && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
             if (unwanted
                     || ring.state() != RingState.OPERATIONAL
-                            && graph.isSeparated(nodeId, detector.hasTimeoutElapsed(nowNs))) {
+                            && (graph.isSeparated(nodeId, detector.hasTimeoutElapsed(nowNs))
+                                    || isOutOfTime && !graph.isInNextRing(nodeId))) {
                 excluded.add(nodeId);
             } else if (graph.hasExited(nodeId)) {
                 reportedExits.add(nodeId);
@@ -283,9 +280,20 @@ final class LinkStatePolicy {
                 }
             }
         }
-        if (!evicted) {
-            notEvictedNs = nowNs;
+    }
+
+    /** Returns true if a member has installed a later ring without this node, and is not about to merge again. */
+    private boolean hasMovedOnForGood(final int member, final long nowNs) {
+        if (!graph.hasMovedOn(member) || graph.canMergeWith(member)) {
+            unmergeableSinceNs.remove(member);
+            return false;
         }
+        // A link needs a few probes after a pause or a restart of either end. A recovery shows that the merge is under
+        // way, even if the probes are slow.
+        final boolean hadTimeToMerge =
+                nowNs - unmergeableSinceNs.computeIfAbsent(member, _ -> nowNs) >= detector.silenceNs()
+                        && ring.state() != RingState.RECOVERY;
+        return hadTimeToMerge || graph.hasLossTimeout(member) || graph.isInMajorityRing(member);
     }
 
     /** Returns the time until the next timeout of the detector expires, but at most one probe interval. */

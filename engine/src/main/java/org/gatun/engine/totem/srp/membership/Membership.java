@@ -328,7 +328,7 @@ public final class Membership {
         final long soonNs = nowNs + ring.parameters().tokenRetransmit() * 1_000_000L;
         return ring.state() == RingState.GATHER
                 && ring.timers.isDue(RingTimers.CONSENSUS, soonNs)
-                && deadline.expiresInMinorityBy(soonNs)
+                && deadline.expiresSoonInMinority(nowNs)
                 && !proposal.isAgreed(failedToReceive)
                 && Arrays.stream(proposal.candidates().toArray())
                         .anyMatch(id -> id != ring.myId && proposal.hasAgreed(id));

@@ -1,8 +1,8 @@
 package org.gatun.engine.totem.srp.state;
 
 /**
- * Measures the intervals in which a ring stands still: no token arrives, or each one shows that a member still lacks the same
- * message. A ring that is merely behind with a long queue does not stand still. Confined to the ring thread; does not allocate.
+ * Measures the intervals in which a ring is stalled: no token arrives, or each one shows that a member still lacks the same
+ * message. A ring that is merely behind with a long queue is not stalled. Confined to the ring thread; does not allocate.
  */
 public final class StallTracker {
     private long progressNs;
