@@ -62,7 +62,17 @@ final class NetworkPlot {
     }
 
     /** A plot of one metric. The names of its rows are those of the scenarios, followed by the suffix. */
-    private record Panel(Metric metric, String rowSuffix, String label, boolean hasLimit) {}
+    private record Panel(Metric metric, String rowSuffix, String label, boolean hasLimit) {
+        /** Returns the median in a scenario, however its row spells that, or null if it has no positive value. */
+        Double median(final Results results, final NetworkScenario scenario) {
+            return results.rows().stream()
+                    .filter(row -> row.endsWith(rowSuffix) && scenarioOf(row).equals(scenario))
+                    .map(row -> results.of(row).median(metric))
+                    .filter(median -> median > 0)
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
 
     private NetworkPlot() {}
 
@@ -103,10 +113,8 @@ final class NetworkPlot {
 
     /** Returns the chart of a {@link WritersBenchmark}, with a panel for each load. */
     static JFreeChart writersChart(final Results results) {
-        final List<NetworkScenario> scenarios = results.rows().stream()
-                .map(row -> NetworkScenario.parse(row.substring(0, row.indexOf(' '))))
-                .distinct()
-                .toList();
+        final List<NetworkScenario> scenarios =
+                results.rows().stream().map(NetworkPlot::scenarioOf).distinct().toList();
         final List<Panel> loads = results.rows().stream()
                 .map(row -> row.substring(row.indexOf(' ')))
                 .distinct()
@@ -121,6 +129,10 @@ final class NetworkPlot {
                 loads);
         addFooter(chart, results);
         return chart;
+    }
+
+    private static NetworkScenario scenarioOf(final String row) {
+        return NetworkScenario.parse(row.split(" ", 2)[0]);
     }
 
     private static void addFooter(final JFreeChart chart, final Results results) {
@@ -175,9 +187,8 @@ final class NetworkPlot {
                 lines.setSeriesStroke(medians.getRowCount(), new BasicStroke(2));
                 lines.setSeriesShape(medians.getRowCount(), lines.getDefaultShape());
                 for (final NetworkScenario scenario : scenarios) {
-                    final double median =
-                            results.of(scenario + panel.rowSuffix).of(contender).median(panel.metric);
-                    medians.addValue(median > 0 ? median : null, contender.text(), scenario.text(parameter));
+                    medians.addValue(
+                            panel.median(results.of(contender), scenario), contender.text(), scenario.text(parameter));
                 }
             }
             final double limit = scenarios.getFirst().minRoundTripMs();

@@ -108,9 +108,9 @@ class ResultsTest {
         final Results results = Results.parse("""
                 # conditions
                 row,engine,round,writes_per_s
-                delay=5:nodes=8 one writes 200 B,GATUN,1,90
-                delay=5:nodes=8 all write 200 B,GATUN,1,360
-                delay=5 all write 200 B,LARGE_WINDOW,1,180
+                nodes=8:delay=5 one writes 200 B,GATUN,1,90
+                nodes=8:delay=5 all write 200 B,GATUN,1,360
+                nodes=3:delay=5 all write 200 B,LARGE_WINDOW,1,180
                 """.lines().toList());
         final CombinedRangeCategoryPlot panels =
                 (CombinedRangeCategoryPlot) NetworkPlot.writersChart(results).getPlot();
@@ -118,6 +118,7 @@ class ResultsTest {
         final CategoryDataset all = ((CategoryPlot) panels.getSubplots().getLast()).getDataset();
         assertEquals(List.of("3", "8"), all.getColumnKeys());
         assertEquals(360.0, all.getValue("Gatun", "8"));
+        assertEquals(180.0, all.getValue("C corosync, large window", "3"));
         assertEquals(360.0, panels.getRangeAxis().getUpperBound(), 40);
     }
 
