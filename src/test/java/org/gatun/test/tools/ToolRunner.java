@@ -125,7 +125,7 @@ final class ToolRunner implements AutoCloseable {
         servers.values().forEach(Process::destroyForcibly);
     }
 
-    /** A long-running tool process whose output is read line by line. It is killed if it runs for too long. */
+    /** A long-running tool process whose output is read line by line. It is killed if a wait for it takes too long. */
     static final class ToolProcess implements AutoCloseable {
         private static final long TIMEOUT_S = 120;
 
@@ -145,8 +145,17 @@ final class ToolRunner implements AutoCloseable {
             } catch (final IOException e) {
                 throw new UncheckedIOException(e);
             }
-            CompletableFuture.delayedExecutor(TIMEOUT_S, TimeUnit.SECONDS).execute(process::destroyForcibly);
             lines = process.inputReader(StandardCharsets.UTF_8);
+        }
+
+        /** Kills the tool, which ends a blocked read, unless the returned future is completed in time. */
+        private CompletableFuture<Void> startDeadline() {
+            final CompletableFuture<Void> deadline = new CompletableFuture<>();
+            deadline.orTimeout(TIMEOUT_S, TimeUnit.SECONDS).exceptionally(_ -> {
+                process.destroyForcibly();
+                return null;
+            });
+            return deadline;
         }
 
         /** Returns the command line for a C or Gatun tool. */
@@ -166,6 +175,7 @@ final class ToolRunner implements AutoCloseable {
         /** Reads until each regular expression has matched a whole line, in any order. */
         void awaitMatch(final String... expressions) {
             final List<String> missing = new ArrayList<>(List.of(expressions));
+            final CompletableFuture<Void> deadline = startDeadline();
             try {
                 String line = lines.readLine();
                 while (line != null) {
@@ -178,6 +188,8 @@ final class ToolRunner implements AutoCloseable {
                 }
             } catch (final IOException e) {
                 throw new UncheckedIOException(e);
+            } finally {
+                deadline.complete(null);
             }
             throw new AssertionError("ended before " + missing + ": " + read);
         }
@@ -203,12 +215,15 @@ final class ToolRunner implements AutoCloseable {
 
         /** Waits for the tool to exit, and returns all its output lines followed by its exit status. */
         List<String> awaitExit() {
+            final CompletableFuture<Void> deadline = startDeadline();
             try {
                 lines.lines().forEach(read::add);
                 assertTrue(process.waitFor(20, TimeUnit.SECONDS));
             } catch (final InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException(e);
+            } finally {
+                deadline.complete(null);
             }
             read.add("status: " + process.exitValue());
             return read;
