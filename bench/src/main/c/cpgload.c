@@ -3,32 +3,23 @@
  *   cpgload own  GROUP SIZE WARM SECONDS [PAUSE [NODES]]
  *       one message in flight: latency from cpg_mcast_joined() to self-delivery; with NODES, it starts when the group
  *       has that many members, and runs until killed
- *   cpgload trip GROUP SIZE WARM SECONDS [PAUSE]
- *       one message in flight: round trip via the echo process on another node
- *   cpgload open GROUP SIZE WARM SECONDS INTERVAL
- *       open loop, one message per INTERVAL: latency from the scheduled send time to self-delivery
- *   cpgload rate GROUP SIZE WARM SECONDS
- *       sends as fast as flow control allows, and counts self-deliveries
  *   cpgload poisson GROUP SIZE WARM SECONDS INTERVAL NODES
  *       open loop with Poisson arrivals, INTERVAL apart on average; a random other node replies to each message
  *   cpgload flood GROUP SIZE WARM SECONDS INTERVAL NODES
  *       node 2 sends as fast as flow control allows, and every node counts deliveries; INTERVAL is ignored
- *   cpgload echo GROUP            replies to each "trip" message with one of the same size, until killed
- *   cpgload sink GROUP            only receives, until killed
  *   cpgload rings GROUP SECONDS   reports each new ring, and exits after SECONDS without one
  *
  * PAUSE and INTERVAL are in microseconds. PAUSE is the time from a delivery to the next send. Each measurement warms up
  * for WARM seconds, then measures for SECONDS. Times use CLOCK_MONOTONIC. There is no busy-waiting: like an application,
  * the process blocks in ppoll() on its CPG descriptor, also under flow control.
  *
- * echo, sink and rings print "ready" after joining. rings then prints "time=NANOSECONDS nodes=COUNT" for each ring.
+ * rings prints "ready" after joining, and then "time=NANOSECONDS nodes=COUNT" for each ring.
  * poisson and flood run on the nodes 1 to NODES, start when all have joined, print one line, and run until killed.
  * poisson prints two numbers per message: the nanoseconds from its scheduled send time to self-delivery, and to the
  * reply. If either is still missing STALL_MS after the end, it prints the time waited, negated. flood prints the
  * deliveries per second.
- * The other modes print one line of NAME=VALUE pairs: count, seconds, retries (the number of CS_ERR_TRY_AGAIN results)
- * and, for own, trip and open, exact percentiles in nanoseconds. On failure, every mode prints "error=..." and exits
- * with status 1.
+ * own prints one line of NAME=VALUE pairs: count, seconds, retries (the number of CS_ERR_TRY_AGAIN results) and exact
+ * percentiles in nanoseconds. On failure, every mode prints "error=..." and exits with status 1.
  */
 #define _GNU_SOURCE
 #include <corosync/cpg.h>
@@ -49,10 +40,9 @@
 #define STALL_MS 10000
 #define FLOOD_SENDER 2
 
-enum kind { OWN = 1, REQUEST, REPLY, BULK, DUE, PING, PONG };
+enum kind { OWN = 1, BULK, PING, PONG };
 
-/* Message header; the rest is padding. DUE marks a measured open-loop message, whose index is its scheduled send time.
- * In PING and PONG, pid is the id of the addressed node. */
+/* Message header; the rest is padding. In PING and PONG, pid is the id of the addressed node. */
 struct mark { uint32_t kind; uint32_t pid; uint64_t index; };
 
 /* The messages of the Poisson load, by index. The latencies are negative until they are measured. */
@@ -63,10 +53,10 @@ static struct { uint64_t *ns; size_t count, room; } samples;
 static cpg_handle_t handle;
 static int descriptor;
 static uint32_t my_node, my_pid;
-static int echoing, telling;
+static int telling;
 static size_t group_size;
-static uint64_t own_delivered, bulk_delivered, bulk_received, replies;
-static uint64_t last_own, last_reply;
+static uint64_t bulk_received, replies;
+static uint64_t last_own;
 static char message[SIZE_MAX_MESSAGE];
 
 static void fail(const char *format, ...)
@@ -155,18 +145,8 @@ static void on_deliver(cpg_handle_t h, const struct cpg_name *group, uint32_t no
 		reply((struct mark){ .kind = PONG, .pid = node, .index = m.index }, length);
 	} else if (m.kind == PONG && m.pid == my_node) {
 		replies++, pings[m.index].trip_ns = (int64_t)(now_ns() - pings[m.index].due);
-	} else if (node == my_node && pid == my_pid) {
-		if (m.kind == OWN)
-			own_delivered++, last_own = m.index;
-		else if (m.kind == DUE)
-			own_delivered++, record(now_ns() - m.index);
-		else if (m.kind == BULK)
-			bulk_delivered++;
-	} else if (m.kind == REPLY && m.pid == my_pid) {
-		replies++, last_reply = m.index;
-	} else if (m.kind == REQUEST && echoing) {
-		m.kind = REPLY;
-		reply(m, length);
+	} else if (m.kind == OWN && node == my_node && pid == my_pid) {
+		last_own = m.index;
 	}
 }
 
@@ -237,9 +217,8 @@ static void report(uint64_t start, uint64_t retries)
 	       percentile(0.99), percentile(0.999), percentile(0.9999), samples.ns[samples.count - 1]);
 }
 
-static void latency(enum kind kind, size_t size, double warm, double seconds, unsigned pause)
+static void latency(size_t size, double warm, double seconds, unsigned pause)
 {
-	const uint64_t *last = kind == OWN ? &last_own : &last_reply;
 	const uint64_t start = now_ns() + (uint64_t)(warm * 1e9), end = start + (uint64_t)(seconds * 1e9);
 	uint64_t index = 0, retries = 0, warmed = start, from, to;
 	do {
@@ -247,9 +226,9 @@ static void latency(enum kind kind, size_t size, double warm, double seconds, un
 			usleep(pause);
 		index++;
 		from = now_ns();
-		while (!offer(kind, index, size))
+		while (!offer(OWN, index, size))
 			retries++, pump(1);
-		while (*last != index)
+		while (last_own != index)
 			if (!pump(STALL_MS))
 				fail("no delivery within %d ms", STALL_MS);
 		to = now_ns();
@@ -259,61 +238,6 @@ static void latency(enum kind kind, size_t size, double warm, double seconds, un
 			warmed = to;
 	} while (to < end || samples.count == 0);
 	report(warmed, retries);
-}
-
-/* Avoids coordinated omission: a stall delays every message scheduled during it, and all of them are counted. */
-static void open_loop(size_t size, double warm, double seconds, unsigned interval)
-{
-	uint64_t due = now_ns(), sent = 0, retries = 0;
-	const uint64_t start = due + (uint64_t)(warm * 1e9), end = start + (uint64_t)(seconds * 1e9);
-	/* The default timer slack would delay wake-ups by up to 50 us. */
-	prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0);
-	for (; due < end; due += interval * UINT64_C(1000), sent++) {
-		uint64_t now;
-		do {
-			now = now_ns();
-			pump_ns(now < due ? (int64_t)(due - now) : 0);
-		} while (now < due);
-		while (!offer(due < start ? OWN : DUE, due, size))
-			retries++, pump(1);
-	}
-	while (own_delivered < sent)
-		if (!pump(STALL_MS))
-			fail("no delivery within %d ms", STALL_MS);
-	report(start, retries);
-}
-
-static void rate(size_t size, double warm, double seconds)
-{
-	const uint64_t begin = now_ns(), start = begin + (uint64_t)(warm * 1e9), length = (uint64_t)(seconds * 1e9);
-	uint64_t sent = 0, retries = 0, counted_from = 0, counting_since = 0, progress = begin, seen = 0, now;
-	for (;;) {
-		/* Send a burst between checks of the clock and of deliveries. */
-		int room = 1;
-		for (int i = 0; i < 32 && room; i++) {
-			room = offer(BULK, sent, size);
-			if (room)
-				sent++;
-			else
-				retries++;
-		}
-		pump(room ? 0 : 1);
-		now = now_ns();
-		if (bulk_delivered != seen)
-			seen = bulk_delivered, progress = now;
-		else if (now - progress > STALL_MS * UINT64_C(1000000))
-			fail("no delivery within %d ms", STALL_MS);
-		if (!counting_since && now >= start)
-			counting_since = now, counted_from = bulk_delivered, retries = 0;
-		if (counting_since && now - counting_since >= length)
-			break;
-	}
-	const uint64_t count = bulk_delivered - counted_from;
-	const double took = (double)(now - counting_since) / 1e9;
-	while (bulk_delivered < sent)
-		if (!pump(STALL_MS))
-			fail("%" PRIu64 " of %" PRIu64 " messages were never delivered", sent - bulk_delivered, sent);
-	printf("count=%" PRIu64 " seconds=%.3f retries=%" PRIu64 " rate=%.1f\n", count, took, retries, (double)count / took);
 }
 
 static void poisson(size_t size, double warm, double seconds, unsigned interval, unsigned nodes)
@@ -359,18 +283,12 @@ static double flood(size_t size, double seconds)
 int main(int argc, char **argv)
 {
 	if (argc < 3)
-		fail("usage: cpgload own|trip|open|rate GROUP SIZE WARM SECONDS [PAUSE|INTERVAL], or echo|sink GROUP, or rings GROUP SECONDS, "
+		fail("usage: cpgload own GROUP SIZE WARM SECONDS [PAUSE [NODES]], or rings GROUP SECONDS, "
 		     "or poisson|flood GROUP SIZE WARM SECONDS INTERVAL NODES");
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	const char *mode = argv[1];
-	echoing = !strcmp(mode, "echo");
 	const unsigned nodes = argc == 8 ? strtoul(argv[7], NULL, 10) : 0;
 	join(argv[2], nodes);
-	if (echoing || !strcmp(mode, "sink")) {
-		printf("ready\n");
-		for (;;)
-			pump(-1);
-	}
 	if (!strcmp(mode, "rings") && argc == 4) {
 		telling = 1;
 		printf("ready\n");
@@ -386,13 +304,7 @@ int main(int argc, char **argv)
 	if (size < SIZE_MIN || size > SIZE_MAX_MESSAGE || warm < 0 || seconds <= 0)
 		fail("out of range: size=%zu warm=%g seconds=%g", size, warm, seconds);
 	if (!strcmp(mode, "own"))
-		latency(OWN, size, warm, seconds, pause);
-	else if (!strcmp(mode, "trip"))
-		latency(REQUEST, size, warm, seconds, pause);
-	else if (!strcmp(mode, "open") && pause > 0)
-		open_loop(size, warm, seconds, pause);
-	else if (!strcmp(mode, "rate"))
-		rate(size, warm, seconds);
+		latency(size, warm, seconds, pause);
 	else if (!strcmp(mode, "poisson") && pause > 0 && nodes > 1)
 		poisson(size, warm, seconds, pause, nodes);
 	else if (!strcmp(mode, "flood") && nodes > 1)

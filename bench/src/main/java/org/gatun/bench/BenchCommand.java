@@ -8,7 +8,6 @@ import org.gatun.bench.compare.HopBenchmark;
 import org.gatun.bench.compare.NetworkBenchmark;
 import org.gatun.bench.compare.NetworkScenario;
 import org.gatun.bench.compare.ScalabilityBenchmark;
-import org.gatun.bench.compare.SingleSenderBenchmark;
 import org.gatun.bench.compare.WritersBenchmark;
 import org.gatun.bench.micro.MicrobenchmarkCommand;
 import org.gatun.bench.stress.Stress;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Command;
         description = "Benchmarks Gatun against C corosync, and measures its components.",
         mixinStandardHelpOptions = true,
         subcommands = {
-            SingleSenderBenchmark.class,
             NetworkBenchmark.class,
             WritersBenchmark.class,
             HopBenchmark.class,

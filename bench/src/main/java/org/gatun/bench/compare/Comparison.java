@@ -186,17 +186,15 @@ abstract class Comparison implements Callable<Integer> {
      * Creates a ring to measure.
      *
      * @param network creates the network for a number of hosts
-     * @param sender the node that generates the load
      */
     final MeasuredRing createRing(
             final Contender contender,
             final ClusterSettings settings,
             final int nodes,
-            final IntFunction<Network> network,
-            final int sender) {
+            final IntFunction<Network> network) {
         return contender.hasEngines()
-                ? new LibcpgRing(cluster(contender, settings, nodes, network), sender)
-                : new JGroupsRing(network.apply(nodes), sender, jvmOptions);
+                ? new LibcpgRing(cluster(contender, settings, nodes, network))
+                : new JGroupsRing(network.apply(nodes), jvmOptions);
     }
 
     final void add(final String row, final Contender contender, final int round, final Map<Metric, Double> values) {

@@ -13,13 +13,13 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code bench failover}: injects node failures into a C corosync ring and a Gatun ring alternately, and measures how
- * long it takes until libcpg clients on the surviving nodes see the new ring.
+ * long it takes until libcpg clients on the surviving nodes see the new ring. It also times the start of each ring.
  */
 @Command(
         name = "failover",
         description =
                 "Fails nodes of a C ring and of a Gatun ring, alternately, and prints how long the other nodes take to "
-                        + "form a new ring. Needs root.")
+                        + "form a new ring, and how long the rings took to start. Needs root.")
 public final class FailoverBenchmark extends Comparison {
 
     /** Added to the token timeout for each node beyond the second. */
@@ -90,8 +90,10 @@ public final class FailoverBenchmark extends Comparison {
         final Cluster cluster = cluster(
                 contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS).withRealTime(true), nodes, BridgedNetwork::new);
         final EngineUnderTest victim = cluster.engine((round - 1) % nodes + 1);
-        try (LibcpgRing measured = new LibcpgRing(cluster, victim.nodeId())) {
+        try (LibcpgRing measured = new LibcpgRing(cluster)) {
+            final long startNs = System.nanoTime();
             measured.start();
+            add("all engines start", contender, round, Map.of(Metric.STARTUP_S, (System.nanoTime() - startNs) / 1e9));
             for (final Event event : events) {
                 restore(cluster);
                 final List<LoadProcess> observers = cluster.mix().nodeIds().stream()

@@ -85,7 +85,7 @@ public final class HopBenchmark extends Comparison {
         final Cluster cluster = cluster(
                 contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), NETWORK.nodes(), NETWORK::createNetwork);
         final Future<?> watchdog = watchdog(contender.text(), warmup + 2 * seconds);
-        try (MeasuredRing measured = new LibcpgRing(cluster, 1)) {
+        try (MeasuredRing measured = new LibcpgRing(cluster)) {
             measured.start();
             final List<Long> pids = measured.pids().boxed().toList();
             final Map<Metric, Double> values = measureTimes(measured, pids, rate);

@@ -10,13 +10,11 @@ import org.gatun.test.hosts.Network;
 /** A ring of Java processes that embed JGroups, on the same kind of hosts as the engines. */
 final class JGroupsRing implements MeasuredRing {
     private final Network network;
-    private final int sender;
     private final List<String> jvmOptions;
     private final List<LoadProcess> members = new ArrayList<>();
 
-    JGroupsRing(final Network network, final int sender, final List<String> jvmOptions) {
+    JGroupsRing(final Network network, final List<String> jvmOptions) {
         this.network = network;
-        this.sender = sender;
         this.jvmOptions = jvmOptions;
     }
 
@@ -28,18 +26,7 @@ final class JGroupsRing implements MeasuredRing {
     }
 
     private List<String> arguments(final Host host) {
-        final int nodes = network.hosts().size();
-        final List<String> arguments =
-                new ArrayList<>(List.of(Integer.toString(nodes), Integer.toString(host.index())));
-        if (host.index() == MeasuredRing.echo(sender, nodes)) {
-            arguments.add("echo");
-        }
-        return arguments;
-    }
-
-    @Override
-    public void join() {
-        // The processes join on startup.
+        return List.of(Integer.toString(network.hosts().size()), Integer.toString(host.index()));
     }
 
     @Override

@@ -15,13 +15,11 @@ final class LibcpgRing implements MeasuredRing {
     private final Path program =
             CPrograms.buildLibcpgProgram(CheckoutPaths.root().resolve("bench/src/main/c/cpgload.c"));
     private final Cluster cluster;
-    private final int sender;
     /** The programs stay in their groups until the end, because a departure would add traffic to the next load. */
     private final List<LoadProcess> programs = new ArrayList<>();
 
-    LibcpgRing(final Cluster cluster, final int sender) {
+    LibcpgRing(final Cluster cluster) {
         this.cluster = cluster;
-        this.sender = sender;
     }
 
     /** Starts {@code cpgload.c} on a node. */
@@ -39,21 +37,8 @@ final class LibcpgRing implements MeasuredRing {
     }
 
     @Override
-    public void join() {
-        final int echo = MeasuredRing.echo(sender, cluster.engines().size());
-        for (final int nodeId : cluster.mix().nodeIds()) {
-            if (nodeId != sender) {
-                cpgload(nodeId, nodeId == echo ? "echo" : "sink", GROUP).awaitReady();
-            }
-        }
-    }
-
-    @Override
     public LoadProcess run(final int nodeId, final String group, final Load load) {
-        // These modes run on all nodes, and wait for each other.
-        final int nodes = List.of("poisson", "flood").contains(load.mode())
-                ? cluster.engines().size()
-                : 0;
+        final int nodes = cluster.engines().size();
         return cpgload(nodeId, load.mode(), group, load.bytes(), load.warmS(), load.seconds(), load.pauseUs(), nodes);
     }
 

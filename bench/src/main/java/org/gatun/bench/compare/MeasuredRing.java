@@ -6,22 +6,14 @@ import org.gatun.test.engines.ProcessUsage;
 
 /** A ring under benchmark. Not thread-safe. */
 interface MeasuredRing extends AutoCloseable {
-    /** The process group that {@link #join} joins. */
+    /** The prefix of the names of the loads' process groups. */
     String GROUP = "gatun-bench";
 
-    /** The arguments of a load generator; see {@code cpgload.c}. */
+    /** The arguments of a load that runs on all nodes, {@code poisson} or {@code flood}; see {@code cpgload.c}. */
     record Load(String mode, int bytes, double warmS, double seconds, long pauseUs) {}
-
-    /** Returns the node that echoes the given sender's messages. */
-    static int echo(final int sender, final int nodes) {
-        return sender % nodes + 1;
-    }
 
     /** Starts all nodes and waits until they form one ring. */
     void start();
-
-    /** Starts the echo and sink programs on the nodes other than the sender. */
-    void join();
 
     /**
      * Starts a load on a node, and returns the process that prints its result.
@@ -35,11 +27,6 @@ interface MeasuredRing extends AutoCloseable {
 
     /** Returns the process id of each node. */
     LongStream pids();
-
-    /** Returns the total CPU time used by all nodes so far. */
-    default double cpuTimeMs() {
-        return pids().mapToDouble(ProcessUsage::cpuMs).sum();
-    }
 
     /** Returns the largest resident set size of any node. */
     default double residentMib() {

@@ -9,12 +9,8 @@ enum Metric {
     TRIP_P50_MS(Kind.LATENCY),
     TRIP_P99_MS(Kind.LATENCY),
     P50_US(Kind.LATENCY),
-    P90_US(Kind.OTHER),
     P99_US(Kind.LATENCY),
-    P999_US(Kind.OTHER),
-    MAX_US(Kind.OTHER),
     MB_PER_S(Kind.THROUGHPUT),
-    MESSAGES_PER_S(Kind.THROUGHPUT),
     /** The sum of all writers, each of which waits for the delivery of its message. */
     WRITES_PER_S(Kind.THROUGHPUT),
     COMMITS_PER_S(Kind.THROUGHPUT),
@@ -26,12 +22,8 @@ enum Metric {
     SYSCALLS_PER_DATAGRAM(Kind.OTHER),
     HEAP_BYTES_PER_DATAGRAM(Kind.OTHER),
     DATAGRAMS_PER_MESSAGE(Kind.OTHER),
-    CPU_MS_PER_S(Kind.OTHER),
-    DATAGRAMS_PER_S(Kind.OTHER),
-    /** The time from the start of the engines to quorum. */
+    /** The time from the start of the engines until all report the full ring. */
     STARTUP_S(Kind.LATENCY),
-    STARTUP_CPU_MS(Kind.OTHER),
-    STARTUP_MIB(Kind.OTHER),
     /** The resident memory of the largest engine at the end of a run. */
     FINAL_MIB(Kind.OTHER),
     /** The time from a failure until the last survivor sees a new ring. */

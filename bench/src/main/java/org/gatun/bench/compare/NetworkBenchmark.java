@@ -111,7 +111,7 @@ public final class NetworkBenchmark extends Comparison {
         final int nodes = scenario.nodes();
         final Map<Metric, Double> values = new EnumMap<>(Metric.class);
         final MeasuredRing measured =
-                createRing(contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), nodes, scenario::createNetwork, 1);
+                createRing(contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), nodes, scenario::createNetwork);
         final Future<?> watchdog =
                 watchdog(scenario + ", " + contender.text(), jgroupsWarmup + 1.5 * (warmup + seconds));
         try (measured) {

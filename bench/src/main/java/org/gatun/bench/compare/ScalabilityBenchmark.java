@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         name = "scale",
         description =
                 "Starts a C engine and a Gatun engine, alternately, with nodelists of increasing size, and prints their "
-                        + "memory use. Needs root. To measure whole rings by size, use compare or failover with --nodes, or "
+                        + "memory use. Needs root. To measure whole rings by size, use network or failover, or "
                         + "gatun sim --scale.")
 public final class ScalabilityBenchmark extends Comparison {
     /** The largest nodelist that can be measured, because node addresses differ only in their last byte. */

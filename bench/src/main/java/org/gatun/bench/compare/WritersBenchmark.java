@@ -96,13 +96,11 @@ public final class WritersBenchmark extends Comparison {
                 for (final Contender contender : contenders) {
                     rings.put(
                             contender,
-                            new LibcpgRing(
-                                    cluster(
-                                            contender,
-                                            ring.settings.withTokenMs(DEFAULT_TOKEN_MS),
-                                            nodes,
-                                            scenario::createNetwork),
-                                    WRITER));
+                            new LibcpgRing(cluster(
+                                    contender,
+                                    ring.settings.withTokenMs(DEFAULT_TOKEN_MS),
+                                    nodes,
+                                    scenario::createNetwork)));
                     rings.get(contender).start();
                 }
                 contenders.forEach(contender ->

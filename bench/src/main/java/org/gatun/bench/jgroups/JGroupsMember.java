@@ -18,7 +18,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.HdrHistogram.Histogram;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.ProcessSyscalls;
@@ -29,27 +28,21 @@ import org.jgroups.Receiver;
 import org.jgroups.View;
 
 /**
- * A JGroups node that uses the bundled total-order stack (SEQUENCER) and runs the same workloads as {@code cpgload.c}.
+ * A JGroups node that uses the bundled total-order stack (SEQUENCER), and runs the loads {@code poisson} and {@code flood} of
+ * {@code cpgload.c}.
  *
- * <p>The arguments are the number of nodes, this node's id and, for the echoing node, {@code echo}. It prints {@code ready} once all
- * nodes have joined. Each input line then specifies a workload, {@code own|trip|open|rate SIZE WARM SECONDS PAUSE},
- * with the pause in microseconds, and produces one line of NAME=VALUE pairs. The modes
- * {@code poisson} and {@code flood} take the same arguments, and print what {@code cpgload.c} prints. The line
- * {@code views} prints the number of views so far. The node exits at end of input.
+ * <p>The arguments are the number of nodes and this node's id. It prints {@code ready} once all nodes have joined. Each input
+ * line then specifies a load, {@code poisson|flood SIZE WARM SECONDS INTERVAL}, with the interval in microseconds, and produces
+ * the line that {@code cpgload.c} prints. The line {@code views} prints the number of views so far. The node exits at end of input.
  */
 public final class JGroupsMember implements Receiver {
     private static final String STACK = "sequencer.xml";
     private static final String CLUSTER = "gatun-bench";
-    private static final byte OWN = 1;
-    private static final byte REQUEST = 2;
-    private static final byte REPLY = 3;
-    /** A measured open-loop message, whose index is its scheduled send time. */
-    private static final byte DUE = 4;
     /** A message of the Poisson load. Its index is its scheduled send time, and the node that it names replies. */
-    private static final byte PING = 5;
+    private static final byte PING = 1;
 
-    private static final byte PONG = 6;
-    private static final byte BULK = 7;
+    private static final byte PONG = 2;
+    private static final byte BULK = 3;
     private static final int FLOOD_SENDER = 2;
 
     private static final double NS_PER_S = 1e9;
@@ -59,7 +52,6 @@ public final class JGroupsMember implements Receiver {
     private final CountDownLatch complete = new CountDownLatch(1);
     private final int nodes;
     private final int nodeId;
-    private final boolean echoes;
     private final AtomicLong views = new AtomicLong();
     private final AtomicLong bulkDelivered = new AtomicLong();
     /** The self-delivery latencies of the Poisson load, by scheduled send time. */
@@ -67,22 +59,11 @@ public final class JGroupsMember implements Receiver {
     /** The round-trip times of the Poisson load, by scheduled send time. */
     private final Map<Long, Long> tripNs = new ConcurrentHashMap<>();
 
-    private final Thread sender = Thread.currentThread();
     private final ExecutorService replyExecutor = Executors.newSingleThreadExecutor();
-    /** The latencies of the current workload. */
-    private final Histogram samples = new Histogram(3);
-    /** The number of this node's own messages that have been delivered. */
-    private volatile long delivered;
 
-    /** The index of this node's last delivered message. */
-    private volatile long lastOwn;
-    /** The index of the last delivered reply. */
-    private volatile long lastReply;
-
-    private JGroupsMember(final int nodes, final int nodeId, final boolean echoes) throws Exception {
+    private JGroupsMember(final int nodes, final int nodeId) throws Exception {
         this.nodes = nodes;
         this.nodeId = nodeId;
-        this.echoes = echoes;
         channel = new JChannel(STACK);
         channel.setReceiver(this);
         channel.connect(CLUSTER);
@@ -93,8 +74,7 @@ public final class JGroupsMember implements Receiver {
         final PrintStream out = System.out;
         // JGroups also writes to standard output.
         System.setOut(System.err);
-        final JGroupsMember member =
-                new JGroupsMember(Integer.parseInt(args[0]), Integer.parseInt(args[1]), args.length > 2);
+        final JGroupsMember member = new JGroupsMember(Integer.parseInt(args[0]), Integer.parseInt(args[1]));
         member.complete.await();
         out.println("ready");
         member.serve(out, new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII)));
@@ -110,7 +90,6 @@ public final class JGroupsMember implements Receiver {
     }
 
     @Override
-    @SuppressWarnings("NonAtomicVolatileUpdate") // JGroups delivers one sender's messages on one thread at a time.
     public void receive(final Message message) {
         final ByteBuffer mark = ByteBuffer.wrap(message.getArray(), message.getOffset(), message.getLength());
         final byte kind = mark.get();
@@ -119,7 +98,7 @@ public final class JGroupsMember implements Receiver {
         final boolean isOwn = channel.getAddress().equals(message.getSrc());
         if (kind == BULK) {
             bulkDelivered.incrementAndGet();
-        } else if (kind == PING || kind == PONG) {
+        } else {
             final int origin = mark.getInt();
             if (kind == PING && isOwn) {
                 ownNs.put(index, System.nanoTime() - index);
@@ -128,19 +107,6 @@ public final class JGroupsMember implements Receiver {
             } else if (addressee == nodeId) {
                 tripNs.put(index, System.nanoTime() - index);
             }
-        } else if (isOwn) {
-            if (kind == DUE) {
-                samples.recordValue(System.nanoTime() - index);
-            }
-            delivered++;
-            lastOwn = kind == OWN || kind == DUE ? index : lastOwn;
-            LockSupport.unpark(sender);
-        } else if (kind == REPLY) {
-            lastReply = index;
-            LockSupport.unpark(sender);
-        } else if (kind == REQUEST && echoes) {
-            // Reply on another thread: a send may block until the delivery thread makes progress.
-            replyExecutor.execute(() -> send(REPLY, index, message.getLength()));
         }
     }
 
@@ -151,29 +117,21 @@ public final class JGroupsMember implements Receiver {
                 continue;
             }
             final String[] words = line.split(" ");
-            if (words[0].equals("open") || words[0].equals("poisson")) {
+            if (words[0].equals("poisson")) {
                 // The default timer slack would delay wake-ups by up to 50 us.
                 Errno.check("prctl", ProcessSyscalls.prctl(LinuxAbi.PR_SET_TIMERSLACK, 1, 0, 0, 0));
             }
             final int size = Integer.parseInt(words[1]);
             final long startNs = System.nanoTime() + (long) (Double.parseDouble(words[2]) * NS_PER_S);
             final long endNs = startNs + (long) (Double.parseDouble(words[3]) * NS_PER_S);
-            final long pauseNs = TimeUnit.MICROSECONDS.toNanos(Long.parseLong(words[4]));
-            samples.reset();
+            final long intervalNs = TimeUnit.MICROSECONDS.toNanos(Long.parseLong(words[4]));
             out.println(
                     switch (words[0]) {
-                        case "own" -> latency(OWN, size, startNs, endNs, pauseNs);
-                        case "trip" -> latency(REQUEST, size, startNs, endNs, pauseNs);
-                        case "open" -> openLoop(size, startNs, endNs, pauseNs);
-                        case "poisson" -> poisson(size, startNs, endNs, pauseNs);
+                        case "poisson" -> poisson(size, startNs, endNs, intervalNs);
                         case "flood" -> flood(size, startNs, endNs);
-                        default -> rate(size, startNs, endNs);
+                        default -> throw new IllegalArgumentException("unknown load: " + line);
                     });
         }
-    }
-
-    private void send(final byte kind, final long index, final int size) {
-        send(kind, index, 0, size);
     }
 
     private void send(final byte kind, final long index, final int addressee, final int size) {
@@ -184,35 +142,6 @@ public final class JGroupsMember implements Receiver {
         } catch (final Exception e) {
             throw new IllegalStateException("JGroups failed to send", e);
         }
-    }
-
-    private String latency(final byte kind, final int size, final long startNs, final long endNs, final long pauseNs) {
-        long index = System.nanoTime();
-        long fromNs;
-        do {
-            sleepUntil(System.nanoTime() + pauseNs);
-            index++;
-            fromNs = System.nanoTime();
-            send(kind, index, size);
-            final boolean arrived = awaitDelivery(kind, index, fromNs);
-            if (fromNs - startNs >= 0 || !arrived) {
-                samples.recordValue(System.nanoTime() - fromNs);
-            }
-        } while (System.nanoTime() - endNs < 0);
-        return percentiles();
-    }
-
-    private String openLoop(final int size, final long startNs, final long endNs, final long intervalNs) {
-        long dueNs = System.nanoTime();
-        for (; dueNs - endNs < 0; dueNs += intervalNs) {
-            sleepUntil(dueNs);
-            send(dueNs - startNs < 0 ? OWN : DUE, dueNs, size);
-        }
-        final long lastNs = dueNs - intervalNs;
-        if (!awaitDelivery(OWN, lastNs, System.nanoTime())) {
-            samples.recordValue(System.nanoTime() - lastNs);
-        }
-        return percentiles();
     }
 
     private String poisson(final int size, final long startNs, final long endNs, final long intervalNs) {
@@ -244,7 +173,7 @@ public final class JGroupsMember implements Receiver {
             // Flow control may block a send beyond the end of the measurement.
             Thread.ofPlatform().daemon().start(() -> {
                 while (System.nanoTime() - endNs < 0) {
-                    send(BULK, 0, size);
+                    send(BULK, 0, 0, size);
                 }
             });
         }
@@ -255,54 +184,10 @@ public final class JGroupsMember implements Receiver {
         return Double.toString((bulkDelivered.get() - before) * NS_PER_S / (System.nanoTime() - sinceNs));
     }
 
-    /** Sleeps until the deadline, parking again after each wake-up caused by a delivery. */
+    /** Sleeps until the deadline, despite spurious wake-ups. */
     private static void sleepUntil(final long deadlineNs) {
         for (long leftNs = deadlineNs - System.nanoTime(); leftNs > 0; leftNs = deadlineNs - System.nanoTime()) {
             LockSupport.parkNanos(leftNs);
         }
-    }
-
-    private String percentiles() {
-        return "p50=" + samples.getValueAtPercentile(50) + " p90=" + samples.getValueAtPercentile(90) + " p99="
-                + samples.getValueAtPercentile(99)
-                + " p99.9=" + samples.getValueAtPercentile(99.9) + " max=" + samples.getMaxValue();
-    }
-
-    /**
-     * Waits for a message to be delivered.
-     *
-     * @return false if it was not delivered within ten seconds
-     */
-    private boolean awaitDelivery(final byte kind, final long index, final long fromNs) {
-        while ((kind == OWN ? lastOwn : lastReply) != index) {
-            final long leftNs = fromNs + STALL_NS - System.nanoTime();
-            if (leftNs <= 0) {
-                return false;
-            }
-            LockSupport.parkNanos(leftNs);
-        }
-        return true;
-    }
-
-    /**
-     * Measures throughput. Flow control throttles the sender but lets receivers lag, so the measurement ends when
-     * another node, if there is one, has replied to the last message.
-     */
-    private String rate(final int size, final long startNs, final long endNs) {
-        long countedFrom = -1;
-        long sinceNs = startNs;
-        long nowNs = System.nanoTime();
-        for (long index = 0; nowNs - endNs < 0; index++, nowNs = System.nanoTime()) {
-            send((byte) 0, index, size);
-            if (countedFrom < 0 && nowNs - startNs >= 0) {
-                countedFrom = delivered;
-                sinceNs = nowNs;
-            }
-        }
-        final byte last = nodes == 1 ? OWN : REQUEST;
-        send(last, nowNs, size);
-        awaitDelivery(last, nowNs, nowNs);
-        nowNs = System.nanoTime();
-        return "rate=" + (delivered - countedFrom) * NS_PER_S / (nowNs - sinceNs);
     }
 }
