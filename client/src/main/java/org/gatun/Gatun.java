@@ -19,6 +19,8 @@ import java.util.ServiceLoader;
  * <p>The connection survives an engine restart: the library reconnects as soon as an engine is running, rejoins all
  * groups and restores all watches. {@link View#gap} reports what a group may have missed. The exception is an embedded
  * engine, whose connections close when it stops. Thread-safe.
+ *
+ * <p>For the status of nodes and links, a reload or a shutdown, use {@link org.gatun.client.Cfg}.
  */
 public interface Gatun extends AutoCloseable {
     /**
@@ -76,11 +78,6 @@ public interface Gatun extends AutoCloseable {
         return replicate(name, machine, ReplicaOptions.defaults());
     }
 
-    /** Starts a replica like {@link #replicate(String, StateMachine)}, with another number of voters. */
-    default Replica replicate(final String name, final StateMachine machine, final PartitionPolicy policy) {
-        return replicate(name, machine, ReplicaOptions.defaults().withPolicy(policy));
-    }
-
     /**
      * Starts a replica like {@link #replicate(String, StateMachine)}, with custom settings.
      *
@@ -98,9 +95,6 @@ public interface Gatun extends AutoCloseable {
      * keys.
      */
     Keys keys();
-
-    /** Returns access to node status, configuration reload and shutdown. */
-    ClusterNodes nodes();
 
     /**
      * Dispatches events to listeners and watchers on the calling thread. For applications with their own event loop;

@@ -1,13 +1,14 @@
 package org.gatun;
 
 import java.util.Optional;
-import java.util.SortedMap;
 import org.gatun.client.CmapValue;
 
 /**
  * The local engine's key-value store (cmap). It holds configuration such as {@code totem.token}, runtime state such as
  * {@code runtime.members.…}, and application keys. Keys are local to a node and are lost when its engine stops. A name
  * has 3 to 255 characters from {@code a-z A-Z 0-9 . _ - / :}, and a value is typed and at most 16,384 bytes.
+ *
+ * <p>To list, delete or watch keys, use {@link org.gatun.client.Cmap}.
  *
  * <p>All methods wait for an engine like {@link Gatun#connect} and throw a {@link GatunException} on timeout.
  * Thread-safe.
@@ -18,9 +19,6 @@ public interface Keys {
      * get("shop.open").map(CmapValue::asString)}.
      */
     Optional<CmapValue> get(String key);
-
-    /** Returns a new map of all keys with the given prefix and their values. */
-    SortedMap<String, CmapValue> list(String prefix);
 
     /**
      * Creates a key, or replaces its value and type.
@@ -34,17 +32,4 @@ public interface Keys {
     default void set(final String key, final String value) {
         set(key, CmapValue.ofString(value));
     }
-
-    /**
-     * Deletes a key if it exists.
-     *
-     * @throws GatunException ACCESS if the key is read-only
-     */
-    void delete(String key);
-
-    /**
-     * Registers a watcher for all keys with the given prefix. It receives the existing keys before this method returns,
-     * and then every change until the watch is closed. Changes made while disconnected are reported after reconnecting.
-     */
-    Watch watch(String prefix, KeyWatcher watcher);
 }

@@ -4,16 +4,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a {@link Replica}. Immutable: each {@code with} method returns a changed copy. */
 public final class ReplicaOptions {
     private static final Duration MIN_STALL_BOUND = Duration.ofMillis(10);
-    private static final ReplicaOptions DEFAULTS =
-            new ReplicaOptions(null, null, Duration.ofSeconds(1), Duration.ofNanos(Long.MAX_VALUE), false, Set.of());
+    private static final ReplicaOptions DEFAULTS = new ReplicaOptions(
+            OptionalInt.empty(), null, Duration.ofSeconds(1), Duration.ofNanos(Long.MAX_VALUE), false, Set.of());
 
-    private final @Nullable PartitionPolicy policy;
+    private final OptionalInt voterCount;
     private final @Nullable Path directory;
     private final Duration stallBound;
     private final Duration startTimeout;
@@ -21,13 +22,13 @@ public final class ReplicaOptions {
     private final Set<Long> skippedIndexes;
 
     private ReplicaOptions(
-            final @Nullable PartitionPolicy policy,
+            final OptionalInt voterCount,
             final @Nullable Path directory,
             final Duration stallBound,
             final Duration startTimeout,
             final boolean isDirectoryReplaced,
             final Set<Long> skippedIndexes) {
-        this.policy = policy;
+        this.voterCount = voterCount;
         this.directory = directory;
         this.stallBound = stallBound;
         this.startTimeout = startTimeout;
@@ -40,15 +41,22 @@ public final class ReplicaOptions {
         return DEFAULTS;
     }
 
-    /** Sets the number of voters of a new state. The default is the number of configured nodes. */
-    public ReplicaOptions withPolicy(final PartitionPolicy policy) {
+    /**
+     * Sets the number of nodes that must run a replica before a state is created or counts as lost, because any one of them
+     * could hold it. Those nodes become the voters of a new state. The default is the number of configured nodes; lower it
+     * if only some nodes run the application. A number below that of the nodes which do can create a second state.
+     *
+     * <p>A command is committed once a majority of the voters hold it. {@link Replica#changeVoters} changes the voters of
+     * an existing state.
+     *
+     * @throws IllegalArgumentException if the number is not positive
+     */
+    public ReplicaOptions withVoterCount(final int voterCount) {
+        if (voterCount < 1) {
+            throw new IllegalArgumentException("voterCount must be positive: voterCount=" + voterCount);
+        }
         return new ReplicaOptions(
-                Objects.requireNonNull(policy),
-                directory,
-                stallBound,
-                startTimeout,
-                isDirectoryReplaced,
-                skippedIndexes);
+                OptionalInt.of(voterCount), directory, stallBound, startTimeout, isDirectoryReplaced, skippedIndexes);
     }
 
     /**
@@ -63,7 +71,7 @@ public final class ReplicaOptions {
      */
     public ReplicaOptions withDirectory(final Path directory) {
         return new ReplicaOptions(
-                policy,
+                voterCount,
                 Objects.requireNonNull(directory),
                 stallBound,
                 startTimeout,
@@ -82,13 +90,13 @@ public final class ReplicaOptions {
         if (stallBound.compareTo(MIN_STALL_BOUND) < 0) {
             throw new IllegalArgumentException("stallBound must be at least 10 ms: " + stallBound);
         }
-        return new ReplicaOptions(policy, directory, stallBound, startTimeout, isDirectoryReplaced, skippedIndexes);
+        return new ReplicaOptions(voterCount, directory, stallBound, startTimeout, isDirectoryReplaced, skippedIndexes);
     }
 
     /** Sets how long {@link Gatun#replicate} waits for the state before it throws TIMEOUT. The default is no limit. */
     public ReplicaOptions withStartTimeout(final Duration startTimeout) {
         return new ReplicaOptions(
-                policy,
+                voterCount,
                 directory,
                 stallBound,
                 Objects.requireNonNull(startTimeout),
@@ -103,7 +111,7 @@ public final class ReplicaOptions {
      * Unless a majority of the voters still has its directories, the state counts as lost.
      */
     public ReplicaOptions withReplacedDirectory() {
-        return new ReplicaOptions(policy, directory, stallBound, startTimeout, true, skippedIndexes);
+        return new ReplicaOptions(voterCount, directory, stallBound, startTimeout, true, skippedIndexes);
     }
 
     /**
@@ -113,7 +121,7 @@ public final class ReplicaOptions {
      */
     public ReplicaOptions withSkippedIndexes(final Set<Long> indexes) {
         return new ReplicaOptions(
-                policy, directory, stallBound, startTimeout, isDirectoryReplaced, Set.copyOf(indexes));
+                voterCount, directory, stallBound, startTimeout, isDirectoryReplaced, Set.copyOf(indexes));
     }
 
     /** Returns whether {@link #withReplacedDirectory} is set. */
@@ -126,9 +134,9 @@ public final class ReplicaOptions {
         return skippedIndexes;
     }
 
-    /** Returns the policy, or an empty value for the default. */
-    public Optional<PartitionPolicy> policy() {
-        return Optional.ofNullable(policy);
+    /** Returns the value of {@link #withVoterCount}, or an empty value for the number of configured nodes. */
+    public OptionalInt voterCount() {
+        return voterCount;
     }
 
     /** Returns the directory, or an empty value if the state is in memory only. */

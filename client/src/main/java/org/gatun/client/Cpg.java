@@ -309,15 +309,6 @@ public final class Cpg extends ServiceClient {
         }
     }
 
-    /**
-     * Allocates a buffer for zero-copy multicast.
-     *
-     * @param capacity the size in bytes, 1..1,047,552
-     */
-    public CpgBuffer allocate(final int capacity) throws CsException {
-        return CpgBuffer.allocate(this, capacity);
-    }
-
     /** Returns the members of a group whose name is encoded in UTF-8; see {@link #membership(byte[])}. */
     public List<CpgMember> membership(final String groupName) throws CsException {
         return membership(groupName.getBytes(StandardCharsets.UTF_8));

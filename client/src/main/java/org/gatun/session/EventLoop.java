@@ -1,13 +1,10 @@
 package org.gatun.session;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.ipc.api.CsError;
@@ -306,36 +303,6 @@ final class EventLoop {
             }
         }
         return true;
-    }
-
-    /** Returns whether there is a subscription of the given type. */
-    boolean has(final Class<? extends Subscription<?>> kind) {
-        return Stream.of(subscriptions.get()).anyMatch(kind::isInstance);
-    }
-
-    /**
-     * Makes a request that the engine completes only after a subscription has handled events. Runs it on a helper
-     * thread if the calling thread may have to dispatch those events.
-     *
-     * @throws IllegalStateException if called from a listener
-     */
-    @SuppressWarnings("FutureReturnValueIgnored") // The callback only wakes this thread.
-    <T> T callWhileDispatching(final Supplier<T> request) {
-        checkNotInListener();
-        if (hasThread) {
-            return request.get();
-        }
-        final CompletableFuture<T> response = CompletableFuture.supplyAsync(
-                request,
-                task -> Thread.ofPlatform().name("gatun-shutdown").daemon().start(task));
-        response.whenComplete((value, failure) -> signalChange());
-        // A closed loop has no events that the engine could be waiting on.
-        await(() -> response.isDone() || isClosed, Long.MAX_VALUE);
-        try {
-            return response.join();
-        } catch (final CompletionException e) {
-            throw e.getCause() instanceof final GatunException failure ? failure : e;
-        }
     }
 
     private void awaitChange(final BooleanSupplier isDone, final long timeoutNs) {

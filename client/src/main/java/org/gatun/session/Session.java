@@ -9,14 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.gatun.ClusterNodes;
 import org.gatun.ClusterQuorum;
 import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.Group;
 import org.gatun.GroupListener;
 import org.gatun.Keys;
-import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.StateMachine;
@@ -31,7 +29,6 @@ public final class Session implements Gatun, Mailbox.Provider {
     private final EventLoop loop;
     private final SessionKeys keys;
     private final SessionQuorum quorum;
-    private final SessionNodes nodes;
     /** One session for each replica, so that no listener can delay the replication protocol. */
     private final Set<Session> replicaSessions = ConcurrentHashMap.newKeySet();
     /** The open mailboxes, newest first. */
@@ -44,7 +41,6 @@ public final class Session implements Gatun, Mailbox.Provider {
         loop = new EventLoop(engine, pollers.get(), !isPolledByCaller);
         keys = new SessionKeys(loop);
         quorum = new SessionQuorum(loop);
-        nodes = new SessionNodes(loop, keys);
     }
 
     /**
@@ -108,7 +104,8 @@ public final class Session implements Gatun, Mailbox.Provider {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalStateException("replicated state needs org.gatun:gatun-replica, which is missing"));
-        final ReplicaOptions complete = options.policy().isPresent() ? options : options.withPolicy(majorityOfNodes());
+        final ReplicaOptions complete =
+                options.voterCount().isPresent() ? options : options.withVoterCount(configuredNodes());
         final Session own = start(loop.engine.endpoint, pollers, Duration.ofNanos(loop.engine.timeoutNs), false);
         final Runnable release = () -> {
             own.closeConnections();
@@ -126,11 +123,11 @@ public final class Session implements Gatun, Mailbox.Provider {
         }
     }
 
-    private PartitionPolicy majorityOfNodes() {
-        final long count = keys.list("nodelist.node.").keySet().stream()
+    private int configuredNodes() {
+        final long count = keys.names("nodelist.node.").stream()
                 .filter(key -> key.endsWith(".nodeid"))
                 .count();
-        return PartitionPolicy.majority(count == 0 ? quorum.votes().expected() : (int) count);
+        return count == 0 ? quorum.votes().expected() : (int) count;
     }
 
     @Override
@@ -141,11 +138,6 @@ public final class Session implements Gatun, Mailbox.Provider {
     @Override
     public Keys keys() {
         return keys;
-    }
-
-    @Override
-    public ClusterNodes nodes() {
-        return nodes;
     }
 
     @Override
@@ -178,6 +170,5 @@ public final class Session implements Gatun, Mailbox.Provider {
         mailboxes.forEach(JoinedMailbox::notifyAndClose);
         replicaSessions.forEach(Session::close);
         keys.disconnect();
-        nodes.close();
     }
 }

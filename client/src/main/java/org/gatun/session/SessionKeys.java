@@ -1,12 +1,10 @@
 package org.gatun.session;
 
+import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.gatun.GatunException;
-import org.gatun.KeyWatcher;
 import org.gatun.Keys;
-import org.gatun.Watch;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
@@ -76,24 +74,15 @@ final class SessionKeys implements Keys {
         return execute("get " + key, keys -> keys.find(key));
     }
 
-    @Override
-    public SortedMap<String, CmapValue> list(final String prefix) {
-        return execute("list " + prefix, keys -> KeyWatch.read(keys, prefix));
+    /** Returns the names of all keys with the given prefix. */
+    List<String> names(final String prefix) {
+        return execute("list " + prefix, keys -> keys.keys(prefix));
     }
 
     @Override
     public void set(final String key, final CmapValue value) {
         final String operation = "set " + key;
         execute(operation, keys -> check(operation, keys.set(key, value)));
-    }
-
-    @Override
-    public void delete(final String key) {
-        final String operation = "delete " + key;
-        execute(operation, keys -> {
-            final CsError error = keys.delete(key);
-            return error == CsError.NOT_EXIST ? error : check(operation, error);
-        });
     }
 
     /**
@@ -110,12 +99,5 @@ final class SessionKeys implements Keys {
             case INVALID_PARAM -> throw new GatunException(operation + ": the value is too long", error);
             default -> throw new CsException(operation, error);
         };
-    }
-
-    @Override
-    public Watch watch(final String prefix, final KeyWatcher watcher) {
-        final KeyWatch watch = new KeyWatch(loop, prefix, watcher);
-        watch.start("watch " + prefix);
-        return watch;
     }
 }

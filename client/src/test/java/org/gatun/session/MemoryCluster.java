@@ -11,14 +11,12 @@ import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.client.CmapType;
@@ -29,7 +27,6 @@ import org.gatun.ipc.api.RingId;
 import org.gatun.ipc.client.ClientChannels;
 import org.gatun.ipc.client.Connector;
 import org.gatun.ipc.client.IpcClient;
-import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
@@ -46,12 +43,11 @@ public final class MemoryCluster {
     private final List<Engine> engines = new ArrayList<>();
     private final List<Group> groups = new ArrayList<>();
     private final Set<CsError> injectedErrors = EnumSet.noneOf(CsError.class);
-    private final List<String> commands = new ArrayList<>();
     private DeliveryGuarantee lastDelivery;
     private int maxRequestBytes = Integer.MAX_VALUE;
 
     /**
-     * Makes every {@link Engine} fail connections, messages and commands with this error, until {@link #accept} is
+     * Makes every {@link Engine} fail connections and messages with this error, until {@link #accept} is
      * called.
      */
     public synchronized void failWith(final CsError error) {
@@ -65,11 +61,6 @@ public final class MemoryCluster {
 
     public synchronized void accept() {
         injectedErrors.clear();
-    }
-
-    /** Returns the administrative commands that the engines have executed. */
-    synchronized List<String> commands() {
-        return List.copyOf(commands);
     }
 
     /** Returns the delivery guarantee of the last message sent. */
@@ -155,7 +146,6 @@ public final class MemoryCluster {
         private final Map<Thread, Semaphore> signals = new ConcurrentHashMap<>();
 
         private final List<FakeConnection> opened = new ArrayList<>();
-        private final List<Keys> trackers = new ArrayList<>();
         private final SortedMap<String, Value> values = new TreeMap<>();
         private boolean isRunning = true;
         /** Whether the engine has been restarted, so that its members join with reason NODE_UP. */
@@ -203,7 +193,6 @@ public final class MemoryCluster {
                         .forEach(group -> change(group, false, CpgReason.NODE_DOWN));
                 opened.forEach(FakeConnection::lose);
                 opened.clear();
-                trackers.clear();
                 values.clear();
                 ringChanged();
             }
@@ -287,7 +276,6 @@ public final class MemoryCluster {
                         switch (service) {
                             case "cpg" -> new Group(this);
                             case "cmap" -> new Keys(this);
-                            case "cfg" -> new Control(this);
                             case "quorum" -> new Quorum(this);
                             default -> new Votes(this);
                         });
@@ -675,8 +663,6 @@ public final class MemoryCluster {
     }
 
     private record Value(int type, byte[] bytes) {
-        static final Value NONE = new Value(0, new byte[0]);
-
         void put(final MemorySegment message, final int typeOffset, final int lengthOffset, final long offset) {
             message.set(ValueLayout.JAVA_BYTE, typeOffset, (byte) type);
             Marshal.putLong(message, lengthOffset, bytes.length);
@@ -686,8 +672,6 @@ public final class MemoryCluster {
 
     private final class Keys extends FakeConnection {
         private final Deque<String> iteration = new ArrayDeque<>();
-        private String prefix;
-        private long instance;
 
         Keys(final Engine engine) {
             super(engine);
@@ -703,13 +687,13 @@ public final class MemoryCluster {
                 case CmapMessages.SET -> {
                     final int type = Marshal.getU8(request, CmapMessages.SET_TYPE);
                     final byte[] bytes = request.asSlice(CmapMessages.SET_VALUE).toArray(ValueLayout.JAVA_BYTE);
-                    change(
+                    engine.values.put(
                             key,
                             new Value(
                                     type,
                                     Arrays.copyOf(bytes, bytes.length + (type == CmapType.STRING.number() ? 1 : 0))));
+                    respond(CsError.OK);
                 }
-                case CmapMessages.DELETE -> change(key, Value.NONE);
                 case CmapMessages.ITERATION_INITIALISE -> {
                     engine.values.keySet().stream()
                             .filter(name -> name.startsWith(key))
@@ -723,12 +707,6 @@ public final class MemoryCluster {
                         Marshal.putName(
                                 respond(CmapMessages.NEXT_RESPONSE_LENGTH), CmapMessages.NEXT_KEY, iteration.remove());
                     }
-                }
-                case CmapMessages.TRACK_ADD -> {
-                    prefix = key;
-                    instance = Marshal.getLong(request, CmapMessages.TRACK_INSTANCE);
-                    engine.trackers.add(this);
-                    respond(CmapMessages.HANDLE_RESPONSE_LENGTH);
                 }
                 case CmapMessages.SET_CURRENT_MAP, CmapMessages.ITERATION_FINALISE -> respond(CsError.OK);
                 default -> throw new AssertionError(id);
@@ -745,141 +723,6 @@ public final class MemoryCluster {
                         CmapMessages.GET_RESPONSE_VALUE_LENGTH,
                         CmapMessages.GET_RESPONSE_VALUE);
             }
-        }
-
-        private void change(final String key, final Value value) {
-            final Value old = Objects.requireNonNullElse(
-                    value == Value.NONE ? engine.values.remove(key) : engine.values.put(key, value), Value.NONE);
-            for (final Keys tracker : engine.trackers) {
-                if (key.startsWith(tracker.prefix)) {
-                    final int oldOffset = CmapMessages.EVENT_VALUES + value.bytes.length;
-                    final MemorySegment event = message(CmapMessages.TRACK_EVENT, oldOffset + old.bytes.length);
-                    Marshal.putLong(event, CmapMessages.EVENT_INSTANCE, tracker.instance);
-                    Marshal.putName(event, CmapMessages.EVENT_KEY, key);
-                    Marshal.putInt(event, CmapMessages.EVENT_KIND, value == Value.NONE ? 1 : old == Value.NONE ? 4 : 2);
-                    value.put(
-                            event,
-                            CmapMessages.EVENT_NEW_TYPE,
-                            CmapMessages.EVENT_NEW_LENGTH,
-                            CmapMessages.EVENT_VALUES);
-                    old.put(event, CmapMessages.EVENT_OLD_TYPE, CmapMessages.EVENT_OLD_LENGTH, oldOffset);
-                    tracker.add(event);
-                }
-            }
-            respond(value == Value.NONE && old == Value.NONE ? CsError.NOT_EXIST : CsError.OK);
-        }
-
-        @Override
-        void disconnected() {
-            engine.trackers.remove(this);
-        }
-    }
-
-    /** A fake cfg service with nodes 1 and 2 configured, of which only node 1 is reachable. */
-    private final class Control extends FakeConnection {
-        private boolean isTracker;
-        /** The trackers that have not replied to this connection's shutdown request, or {@code null} without one. */
-        private List<Control> voters;
-
-        private boolean isVetoed;
-
-        Control(final Engine engine) {
-            super(engine);
-        }
-
-        @Override
-        void handle(final int id, final MemorySegment request) {
-            final int argument =
-                    request.byteSize() > RequestHeader.LENGTH ? Marshal.getInt(request, CfgMessages.ARGUMENT) : 0;
-            switch (id) {
-                case CfgMessages.LOCAL_GET ->
-                    Marshal.putInt(
-                            respond(CfgMessages.LOCAL_GET_RESPONSE_LENGTH),
-                            CfgMessages.LOCAL_GET_NODE_ID,
-                            engine.nodeId);
-                case CfgMessages.NODE_STATUS_GET -> nodeStatus(argument);
-                case CfgMessages.RELOAD -> respond(execute("reload"));
-                case CfgMessages.KILL_NODE -> kill(argument, Marshal.getText(request, CfgMessages.KILL_REASON, 256));
-                case CfgMessages.TRY_SHUTDOWN -> requestShutdown(argument);
-                case CfgMessages.TRACK_START -> {
-                    isTracker = true;
-                    respond(CsError.OK);
-                }
-                case CfgMessages.REPLY_TO_SHUTDOWN -> {
-                    vote(argument != 0);
-                    respond(CsError.OK);
-                }
-                default -> throw new AssertionError(id);
-            }
-        }
-
-        private void nodeStatus(final int nodeId) {
-            if (nodeId < 1 || nodeId > 2) {
-                respond(CsError.FAILED_OPERATION);
-                return;
-            }
-            final MemorySegment status = respond(CfgMessages.NODE_STATUS_RESPONSE_LENGTH);
-            final int link = CfgMessages.STATUS_LINKS + CfgMessages.LINK_LENGTH;
-            Marshal.putInt(status, CfgMessages.STATUS_NODE_ID, nodeId);
-            status.set(ValueLayout.JAVA_BYTE, CfgMessages.STATUS_REACHABLE, (byte) (nodeId == 1 ? 1 : 0));
-            status.set(ValueLayout.JAVA_BYTE, link + CfgMessages.LINK_ENABLED, (byte) 1);
-            status.set(ValueLayout.JAVA_BYTE, link + CfgMessages.LINK_CONNECTED, (byte) (nodeId == 1 ? 1 : 0));
-            Marshal.putInt(status, link + CfgMessages.LINK_MTU, 1500);
-            Marshal.putText(status, link + CfgMessages.LINK_SOURCE, CfgMessages.LINK_ADDRESS_CAPACITY, "10.0.0.1");
-            Marshal.putText(
-                    status, link + CfgMessages.LINK_DESTINATION, CfgMessages.LINK_ADDRESS_CAPACITY, "10.0.0." + nodeId);
-        }
-
-        private CsError execute(final String what) {
-            final CsError error = injectedResult();
-            if (error == CsError.OK) {
-                commands.add(engine.nodeId + ": " + what);
-            }
-            return error;
-        }
-
-        private void kill(final int nodeId, final String reason) {
-            final CsError error = nodeId > 2 ? CsError.NOT_EXIST : execute("kill " + nodeId + ", " + reason);
-            if (nodeId == engine.nodeId) {
-                // An engine that kills itself exits before it can reply.
-                lose();
-            } else {
-                respond(error);
-            }
-        }
-
-        private Stream<Control> controls() {
-            return engine.opened.stream().filter(Control.class::isInstance).map(Control.class::cast);
-        }
-
-        private void requestShutdown(final int flags) {
-            final MemorySegment event = message(CfgMessages.TEST_SHUTDOWN_EVENT, CfgMessages.TEST_SHUTDOWN_LENGTH);
-            Marshal.putInt(event, CfgMessages.TEST_SHUTDOWN_FLAGS, flags);
-            voters = new ArrayList<>(
-                    controls().filter(control -> control.isTracker).toList());
-            voters.forEach(voter -> voter.add(event));
-            respondIfDecided();
-        }
-
-        private void vote(final boolean isAgreed) {
-            for (final Control requester : controls().toList()) {
-                if (requester.voters != null && requester.voters.remove(this)) {
-                    requester.isVetoed |= !isAgreed;
-                    requester.respondIfDecided();
-                }
-            }
-        }
-
-        private void respondIfDecided() {
-            if (voters.isEmpty()) {
-                respond(isVetoed ? CsError.BUSY : execute("shut down"));
-            }
-        }
-
-        /** Closing the connection approves a pending shutdown, as with a real engine. */
-        @Override
-        void disconnected() {
-            vote(true);
         }
     }
 }

@@ -132,28 +132,6 @@ class SessionDispatchTest extends SessionTestBase {
     }
 
     @Test
-    void shouldReportRemainingKeysAfterWatcherThrew() {
-        final AtomicBoolean isFailing = new AtomicBoolean();
-        final List<String> recorded = new ArrayList<>();
-        try (Gatun gatun = polled(engine1)) {
-            gatun.keys().watch("app.", change -> {
-                recorded.add(change.key());
-                failOnce(isFailing);
-            });
-            engine1.stop();
-            engine1.start();
-            gatun.keys().set("app.a", "1");
-            gatun.keys().set("app.b", "2");
-            gatun.keys().set("app.c", "3");
-            isFailing.set(true);
-            pollToFailure(gatun);
-            assertEquals(List.of("app.a"), recorded);
-            pollAll(gatun);
-            assertEquals(List.of("app.a", "app.b", "app.c"), recorded);
-        }
-    }
-
-    @Test
     void shouldFailJoinWhenListenerThrowsOnFirstView() {
         final GroupListener failing = new GroupListener() {
             @Override

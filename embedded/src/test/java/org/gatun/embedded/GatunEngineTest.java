@@ -29,10 +29,8 @@ import org.gatun.GatunException;
 import org.gatun.Group;
 import org.gatun.GroupListener;
 import org.gatun.Member;
-import org.gatun.NodeState;
 import org.gatun.QuorumState;
 import org.gatun.View;
-import org.gatun.Watch;
 import org.gatun.client.Cfg;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.Cmap;
@@ -311,14 +309,15 @@ class GatunEngineTest {
         assertTrue(descriptors() <= before, "descriptors: before=" + before + ", now=" + descriptors());
     }
 
-    /** Each query opens a connection, and most are closed long before the next garbage collection. */
+    /** Each request opens a connection, and most are closed long before the next garbage collection. */
     @Test
     void shouldFreeMemoryOfClosedConnections() throws IOException {
-        try (Gatun gatun = start(builder(1)).connect()) {
-            gatun.nodes().self();
+        try (GatunEngine engine = start(builder(1))) {
+            final CfgRequests requests = new CfgRequests(engine);
+            requests.call(Cfg::localNodeId);
             final long before = memoryKb();
             for (int i = 0; i < 1000; i++) {
-                gatun.nodes().self();
+                requests.call(Cfg::localNodeId);
             }
             assertTrue(memoryKb() - before < 1_000_000, () -> "kB: before=" + before);
         }
@@ -573,12 +572,6 @@ class GatunEngineTest {
                     () -> gatun.keys().set("my key", "1"));
             assertFailsWith(
                     "set my.key: the value is too long", () -> gatun.keys().set("my.key", "x".repeat(100_000)));
-            assertFailsWith(
-                    "state of node 9: no such node in the configuration",
-                    () -> gatun.nodes().state(9));
-            assertFailsWith(
-                    "kill node 2: it is not reachable from this node",
-                    () -> gatun.nodes().kill(2, "test"));
         }
     }
 
@@ -588,32 +581,36 @@ class GatunEngineTest {
     }
 
     @Test
-    void shouldSupportNodeAdministration() {
+    void shouldSupportNodeAdministration() throws CsException {
         final GatunEngine one = start(builder(1));
+        final CfgRequests requests = new CfgRequests(one);
         final GatunEngine two = start(builder(2));
         try (Gatun gatun = one.connect();
                 Group group = gatun.join("g", DeliveryGuarantee.SAFE, new RecordingGroupListener())) {
-            await(
-                    "two nodes",
-                    () -> gatun.nodes().all().stream()
-                            .map(NodeState::isReachable)
-                            .toList()
-                            .equals(List.of(true, true, false)));
-            assertEquals(1, gatun.nodes().self());
-            assertEquals("127.0.0.2", gatun.nodes().state(2).links().getFirst().address());
+            await("two nodes", () -> requests.status(2).isReachable());
+            assertFalse(requests.status(3).isReachable());
+            assertEquals(1, requests.call(Cfg::localNodeId));
+            assertEquals("127.0.0.2", requests.status(2).links().getFirst().destination());
             await("an all-Gatun ring", () -> group.deliveryGuarantee() == DeliveryGuarantee.SAFE);
-            gatun.nodes().reload();
+            requests.reload();
             gatun.quorum().await();
-            gatun.nodes().kill(2, "test");
+            assertEquals(CsError.OK, requests.call(cfg -> cfg.killNode(2, "test")));
             assertEquals(
                     "the engine was stopped: killed by node 1: test",
                     assertThrows(CompletionException.class, two.terminated().toCompletableFuture()::join)
                             .getCause()
                             .getMessage());
-            final Watch watch = gatun.nodes().watchShutdown(kind -> false);
-            assertFalse(gatun.nodes().shutDown(CfgShutdown.REQUEST));
-            watch.close();
-            assertTrue(gatun.nodes().shutDown(CfgShutdown.REQUEST));
+            await("a ring of one", () -> gatun.quorum().state().nodeIds().equals(List.of(1)));
+            final CfgRequests.Request<CsError> shutdown = cfg -> cfg.tryShutdown(CfgShutdown.REQUEST);
+            try (Cfg vetoer = Cfg.open(one.endpoint(), (_, _) -> {})) {
+                assertEquals(CsError.OK, vetoer.trackStart());
+                final CompletableFuture<CsError> vetoed =
+                        CompletableFuture.supplyAsync(() -> requests.call(shutdown), Thread::startVirtualThread);
+                assertEquals(1, vetoer.dispatch(1, -1));
+                assertEquals(CsError.OK, vetoer.replyToShutdown(false));
+                assertEquals(CsError.BUSY, vetoed.join());
+            }
+            assertEquals(CsError.OK, requests.call(shutdown));
             one.terminated().toCompletableFuture().join();
         }
     }
@@ -636,13 +633,13 @@ class GatunEngineTest {
             // Node 1 gets a new key, returns to the old one, and gets the new one again.
             for (final String letter : List.of("b", "a", "b")) {
                 keyed(directory, 1, letter);
-                gatun.nodes().reload();
+                new CfgRequests(one).reload();
                 final int expected = letter.equals("a") ? 0 : 1;
                 await("pending=" + expected, () -> value(statistics, pending).asLong() == expected);
                 assertEquals(old, value(statistics, fingerprint).asString());
             }
             keyed(directory, 2, "b");
-            gatun.nodes().reload();
+            new CfgRequests(one).reload();
             await(
                     "the new key",
                     () -> !value(statistics, fingerprint).asString().equals(old));

@@ -26,7 +26,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
-import org.gatun.NodeState;
+import org.gatun.client.CfgNodeStatus;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.AfterEach;
@@ -132,9 +132,19 @@ class PeerNamesTest {
         }
     }
 
-    private static List<String> addresses(final Gatun gatun, final int nodeId) {
-        return gatun.nodes().state(nodeId).links().stream()
-                .map(NodeState.Link::address)
+    /** Returns the cfg service of node 1. */
+    private CfgRequests observer() {
+        return new CfgRequests(engines.stream()
+                .filter(engine -> engine.nodeId() == 1)
+                .findFirst()
+                .orElseThrow());
+    }
+
+    /** Returns the addresses at which node 1 expects a peer. */
+    private List<String> addresses(final int nodeId) {
+        return observer().status(nodeId).links().stream()
+                .filter(CfgNodeStatus.Link::isEnabled)
+                .map(CfgNodeStatus.Link::destination)
                 .toList();
     }
 
@@ -142,7 +152,8 @@ class PeerNamesTest {
     void shouldStartAloneAndFollowAPeerToItsNewAddress() {
         try (Gatun first = start(1, "127.0.0.11", builder(1)).connect()) {
             awaitRing(first, 1);
-            assertEquals(new NodeState(3, false, List.of()), first.nodes().state(3));
+            assertFalse(observer().status(3).isReachable());
+            assertEquals(List.of(), addresses(3));
 
             start(2, "127.0.0.12");
             final GatunEngine third = start(3, "127.0.0.13");
@@ -152,7 +163,7 @@ class PeerNamesTest {
             awaitRing(first, 1, 2);
             start(3, "127.0.0.23");
             awaitRing(first, 1, 2, 3);
-            assertEquals(List.of("127.0.0.23"), addresses(first, 3));
+            assertEquals(List.of("127.0.0.23"), addresses(3));
         }
         assertEquals(Set.of(Thread.currentThread().getName(), "configuration"), names.callers);
     }
@@ -167,7 +178,7 @@ class PeerNamesTest {
                 awaitRetries("pod-1");
                 assertEquals(List.of(3), duplicate.quorum().state().nodeIds());
             }
-            assertEquals(List.of("127.0.0.13"), addresses(first, 3));
+            assertEquals(List.of("127.0.0.13"), addresses(3));
             assertEquals(ring, first.quorum().state());
         }
     }
@@ -178,9 +189,9 @@ class PeerNamesTest {
         Arrays.fill(otherKey, (byte) 1);
         try (Gatun first = start(1, "127.0.0.11").connect()) {
             start(3, "127.0.0.13", builder(3).key(otherKey));
-            await(() -> addresses(first, 3).equals(List.of("127.0.0.13")));
+            await(() -> addresses(3).equals(List.of("127.0.0.13")));
             awaitRetries("pod-3");
-            assertFalse(first.nodes().state(3).isReachable());
+            assertFalse(observer().status(3).isReachable());
             assertEquals(List.of(1), first.quorum().state().nodeIds());
         }
     }
@@ -204,10 +215,10 @@ class PeerNamesTest {
             assertEquals(ring, first.quorum().state());
 
             third.close();
-            await(() -> !first.nodes().state(3).isReachable());
+            await(() -> !observer().status(3).isReachable());
             replay(attacker, ping);
-            assertEquals(List.of("127.0.0.13"), addresses(first, 3));
-            assertFalse(first.nodes().state(3).isReachable());
+            assertEquals(List.of("127.0.0.13"), addresses(3));
+            assertFalse(observer().status(3).isReachable());
         }
     }
 
@@ -251,10 +262,10 @@ class PeerNamesTest {
             awaitRing(first, 1, 3);
             names.records.put("pod-3", "127.0.0.23");
 
-            first.nodes().reload();
+            observer().reload();
 
-            assertEquals(List.of("127.0.0.13"), addresses(first, 3));
-            assertTrue(first.nodes().state(3).isReachable());
+            assertEquals(List.of("127.0.0.13"), addresses(3));
+            assertTrue(observer().status(3).isReachable());
         }
     }
 

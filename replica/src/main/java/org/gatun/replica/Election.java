@@ -20,13 +20,13 @@ import org.gatun.replica.Decision.Outcome;
  *
  * <pre>
  *  positions                                                      outcome
- *  no state, and fewer nodes than some policy has voters          NO_QUORUM
+ *  no state, and fewer nodes than the highest voter count         NO_QUORUM
  *  no state, and enough nodes                                     STATE_LOST
  *  another state has a claim too                                  CONFLICT
  *  the holders are a majority                                     CONTINUE
  *  a voter is absent                                              NO_QUORUM
  *  half are holders, and the others' states were in memory        CONTINUE
- *  fewer nodes than the policy of one of those others has voters  NO_QUORUM
+ *  fewer nodes than the voter count of one of those others        NO_QUORUM
  *  any other                                                      STATE_LOST
  * </pre>
  *
@@ -152,7 +152,7 @@ final class Election {
         /**
          * Returns how many nodes must respond before this state counts as lost. Its holders may have missed the addition
          * of voters that now have a majority. The voters that have lost their data have restarted since, with a newer
-         * policy.
+         * voter count.
          */
         int nodesToHear() {
             return positions.entrySet().stream()
@@ -211,7 +211,7 @@ final class Election {
                         .toList();
     }
 
-    /** Returns the highest number of voters that any policy names, since some may not know of added nodes. */
+    /** Returns the highest number of voters that any member is configured with, since some may not know of added nodes. */
     private int voterCount() {
         return positions.values().stream()
                 .mapToInt(LogPosition::voterCount)
@@ -332,7 +332,7 @@ final class Election {
         if (isLost) {
             cause = "the others have lost their data, so committed commands may be lost";
         } else if (absent.isEmpty()) {
-            cause = "other nodes might, so the partition policy needs replicas on " + chosen.nodesToHear()
+            cause = "other nodes might, so the voter count requires replicas on " + chosen.nodesToHear()
                     + " nodes; they run on nodes " + chosen.present().keySet();
         } else {
             cause = "no replica is reachable on nodes " + absent;

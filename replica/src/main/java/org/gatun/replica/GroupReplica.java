@@ -103,7 +103,7 @@ final class GroupReplica implements Replica {
         core = new ReplicaCore(new ReplicaContext(
                 machine,
                 new ReplicaContext.Settings(
-                        options.policy().orElseThrow().voterCount(),
+                        options.voterCount().orElseThrow(),
                         options.isDirectoryReplaced(),
                         options.skippedIndexes(),
                         temporaryDirectory,

@@ -12,7 +12,7 @@ import java.util.Map;
  * @param epoch the epoch that it has last joined
  * @param index the last index of its log
  * @param flags a combination of this class's flags
- * @param voterCount the number of nodes that its policy requires to create a state from nothing
+ * @param voterCount the number of nodes that its options require to create a state from nothing
  * @param votes the last vote that it has seen from each voter's directory
  */
 record LogPosition(

@@ -30,7 +30,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
-import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.ipc.api.CsError;
@@ -68,7 +67,7 @@ class DurableReplicaTest {
     }
 
     private static ReplicaOptions options(final Path directory) {
-        return ReplicaOptions.defaults().withPolicy(PartitionPolicy.majority(3)).withDirectory(directory);
+        return ReplicaOptions.defaults().withVoterCount(3).withDirectory(directory);
     }
 
     private Replica replicate(final int node) {
@@ -133,7 +132,7 @@ class DurableReplicaTest {
                 .replicate(
                         "log",
                         new RecordingStateMachine(),
-                        options(directory(1)).withPolicy(PartitionPolicy.majority(1)));
+                        options(directory(1)).withVoterCount(1));
         replica.initialize();
         final byte[] command = new byte[512 * 1024];
         new SplittableRandom(1).nextBytes(command);

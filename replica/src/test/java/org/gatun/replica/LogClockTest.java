@@ -7,13 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.SplittableRandom;
-import org.gatun.PartitionPolicy;
 import org.junit.jupiter.api.Test;
 
 final class LogClockTest extends ScriptedGroupTest {
     @Test
     void shouldCommitNoIndexBeforeTheClocksHaveReachedIt() {
-        group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(3));
+        group = new SimulatedGroup(new SplittableRandom(1), 3);
         group.stopClocks();
         List.of(1, 2, 3).forEach(group::start);
         separate();

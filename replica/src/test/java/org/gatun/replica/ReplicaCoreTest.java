@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.gatun.Member;
-import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateLostException;
 import org.junit.jupiter.api.Test;
@@ -110,8 +109,7 @@ class ReplicaCoreTest {
         final int nodes = 3 + 2 * random.nextInt(2);
         // This node joins after the state exists. It counts itself as a voter, but no other node does.
         final int late = nodes + 1;
-        final PartitionPolicy rule = PartitionPolicy.majority(nodes);
-        final SimulatedGroup group = new SimulatedGroup(random, rule);
+        final SimulatedGroup group = new SimulatedGroup(random, nodes);
         for (int node = 1; node <= nodes; node++) {
             group.start(node);
         }
@@ -158,7 +156,7 @@ class ReplicaCoreTest {
                 if (others > nodes / 2) {
                     group.kill(node);
                     if (random.nextBoolean()) {
-                        group.start(node, node == late ? PartitionPolicy.majority(late) : rule);
+                        group.start(node, node == late ? late : nodes);
                     }
                     group.partition(partitions(random, late, 1 + random.nextInt(2)));
                 }
@@ -246,7 +244,7 @@ class ReplicaCoreTest {
         for (int seed = 1; seed <= 20; seed++) {
             calls.clear();
             pending.clear();
-            final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(seed), PartitionPolicy.majority(3));
+            final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(seed), 3);
             for (int node = 1; node <= 3; node++) {
                 group.start(node);
             }
@@ -273,7 +271,7 @@ class ReplicaCoreTest {
     private SimulatedGroup threeNodes() {
         calls.clear();
         pending.clear();
-        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(3));
+        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), 3);
         for (int node = 1; node <= 3; node++) {
             group.start(node);
         }
@@ -320,7 +318,7 @@ class ReplicaCoreTest {
     @Test
     void shouldKeepVoterSetWhenNodeJoinsLater() {
         final SimulatedGroup group = threeNodes();
-        group.start(4, PartitionPolicy.majority(4));
+        group.start(4, 4);
         group.partition(Map.of(1, 0, 2, 0, 3, 0, 4, 0));
         assertFalse(callOn(group, 4).isPending());
         group.partition(Map.of(1, 0, 2, 0, 3, 1, 4, 1));
@@ -329,7 +327,7 @@ class ReplicaCoreTest {
         assertTrue(callOn(group, 4).isPending());
         // A restarted replica is also configured for four nodes, but adopts the existing voter set.
         group.kill(2);
-        group.start(2, PartitionPolicy.majority(4));
+        group.start(2, 4);
         group.partition(Map.of(1, 0, 2, 0, 3, 0, 4, 1));
         assertFalse(callOn(group, 2).isPending());
         group.partition(Map.of(1, 0, 2, 0, 3, 0, 4, 0));
@@ -411,7 +409,7 @@ class ReplicaCoreTest {
 
     @Test
     void shouldFailOnMessageFormatMismatch() {
-        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(2));
+        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), 2);
         group.start(1);
         group.partition(Map.of(1, 0));
         final ReplicaCore core = group.process(1).core;
@@ -443,7 +441,7 @@ class ReplicaCoreTest {
 
     @Test
     void shouldMakeProgressWithNonReplicaMembers() {
-        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(2));
+        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), 2);
         for (int node = 1; node <= 2; node++) {
             group.start(node);
             group.addNonReplicaMember(node);

@@ -16,7 +16,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateLostException;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +30,7 @@ class ReplicaPartitionTest {
 
     /** Starts replicas of which the first three vote, and commits the command 7. */
     private void start(final int nodes, final long seed) {
-        group = new SimulatedGroup(new SplittableRandom(seed), PartitionPolicy.majority(3));
+        group = new SimulatedGroup(new SplittableRandom(seed), 3);
         IntStream.rangeClosed(1, nodes).forEach(group::start);
         separate();
         assertNotNull(submit(1, 7).response);
@@ -227,12 +226,12 @@ class ReplicaPartitionTest {
         assertEquals(List.of(7L, 8L), group.process(1).machine.log());
     }
 
-    /** The policy of node 3, which coordinates, dates from before nodes 4 and 5 were added. */
+    /** The voter count of node 3, which coordinates, dates from before nodes 4 and 5 were added. */
     @Test
     void shouldNotCreateASecondStateWhileAnyReplicaCountsMoreNodes() {
         start(3, 1);
-        group.start(4, PartitionPolicy.majority(5));
-        group.start(5, PartitionPolicy.majority(5));
+        group.start(4, 5);
+        group.start(5, 5);
         restart(3);
         separate(1, 2);
         assertNull(submit(4, 8).response);
@@ -252,13 +251,13 @@ class ReplicaPartitionTest {
         assertNotNull(submit(4, 8).response);
         for (final int node : List.of(2, 3)) {
             group.kill(node);
-            group.start(node, PartitionPolicy.majority(MAX_NODES));
+            group.start(node, MAX_NODES);
         }
         separate(4, 5);
         settle();
         assertEquals(
-                "of the voters [1, 2, 3], too few hold the state (nodes [1]); other nodes might, so the partition policy"
-                        + " needs replicas on 5 nodes; they run on nodes [1, 2, 3]",
+                "of the voters [1, 2, 3], too few hold the state (nodes [1]); other nodes might, so the voter count"
+                        + " requires replicas on 5 nodes; they run on nodes [1, 2, 3]",
                 core(2).report().status().description());
         assertEquals(Phase.NO_QUORUM, core(2).report().status().phase());
         separate();
@@ -270,7 +269,7 @@ class ReplicaPartitionTest {
     @Test
     void shouldNotRepeatAnIndexAfterTheClocksWereSetBackIfAReplicaSurvives() {
         final long errorUs = TimeUnit.HOURS.toMicros(1);
-        group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(3));
+        group = new SimulatedGroup(new SplittableRandom(1), 3);
         group.stepWallClocks(errorUs);
         IntStream.rangeClosed(1, 3).forEach(group::start);
         separate();

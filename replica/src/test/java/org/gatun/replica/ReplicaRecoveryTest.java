@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaStatus;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.replica.ReplicaHost.Worker;
@@ -121,7 +120,7 @@ class ReplicaRecoveryTest {
         replacedNode = 0;
         voterSets.clear();
         random = new SplittableRandom(seed);
-        group = new SimulatedGroup(random, PartitionPolicy.majority(nodes));
+        group = new SimulatedGroup(random, nodes);
         group.afterDelivery(this::observe);
         group.setMaxBacklogBytes(MAX_BACKLOG_BYTES);
         group.setDatagramFaults(random.nextBoolean() ? 0 : 2 << random.nextInt(4));

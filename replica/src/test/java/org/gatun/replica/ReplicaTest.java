@@ -35,7 +35,6 @@ import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.GroupListener;
 import org.gatun.Member;
-import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.ReplicaStatus;
@@ -104,7 +103,8 @@ class ReplicaTest {
     }
 
     private Replica replicate(final int node, final StateMachine machine) {
-        return sessions.get(node - 1).replicate("text", machine, PartitionPolicy.majority(3));
+        return sessions.get(node - 1)
+                .replicate("text", machine, ReplicaOptions.defaults().withVoterCount(3));
     }
 
     /** Starts the last voter's replica, and creates the state. */
@@ -118,7 +118,8 @@ class ReplicaTest {
     }
 
     private static Replica alone(final Gatun gatun, final String name, final StateMachine machine) {
-        return initialized(gatun.replicate(name, machine, PartitionPolicy.majority(1)));
+        return initialized(
+                gatun.replicate(name, machine, ReplicaOptions.defaults().withVoterCount(1)));
     }
 
     /** Starts the replicas of nodes 2 and 3 while node 1's choice of a new state is waiting for them. */
@@ -391,7 +392,7 @@ class ReplicaTest {
                                 "silent",
                                 new TextMachine(),
                                 ReplicaOptions.defaults()
-                                        .withPolicy(PartitionPolicy.majority(3))
+                                        .withVoterCount(3)
                                         .withStallBound(WAIT_TIMEOUT)
                                         .withStartTimeout(Duration.ofSeconds(1))));
 
@@ -489,8 +490,10 @@ class ReplicaTest {
 
     @Test
     void shouldMakeProgressWhenFirstMemberIsNotReplica() {
-        final Replica two = sessions.get(1).replicate("text", new TextMachine(), PartitionPolicy.majority(2));
-        initialized(sessions.get(2).replicate("text", new TextMachine(), PartitionPolicy.majority(2)));
+        final Replica two = sessions.get(1)
+                .replicate("text", new TextMachine(), ReplicaOptions.defaults().withVoterCount(2));
+        initialized(sessions.get(2)
+                .replicate("text", new TextMachine(), ReplicaOptions.defaults().withVoterCount(2)));
         assertEquals("a", two.submit("a"));
         sessions.getFirst().join("replica.text", (from, message) -> {}).send("");
         assertEquals("ab", two.submit("b"));
@@ -634,7 +637,8 @@ class ReplicaTest {
 
     @Test
     void shouldNotStartFromNothingUnasked() {
-        final Replica one = sessions.getFirst().replicate("alone", new TextMachine(), PartitionPolicy.majority(1));
+        final Replica one = sessions.getFirst()
+                .replicate("alone", new TextMachine(), ReplicaOptions.defaults().withVoterCount(1));
         assertFalse(assertThrows(StateLostException.class, one::awaitReady).hasSurvivor());
         assertThrows(StateLostException.class, one::recoverFromSurvivor);
         one.initialize();
@@ -650,8 +654,10 @@ class ReplicaTest {
         assertEquals(Set.of(1, 2, 3), replicas.getFirst().status().voters());
         try (Gatun gatun4 = session(4);
                 Gatun gatun5 = session(5)) {
-            final Replica four = gatun4.replicate("text", new TextMachine(), PartitionPolicy.majority(5));
-            final Replica last = gatun5.replicate("text", new TextMachine(), PartitionPolicy.majority(5));
+            final Replica four = gatun4.replicate(
+                    "text", new TextMachine(), ReplicaOptions.defaults().withVoterCount(5));
+            final Replica last = gatun5.replicate(
+                    "text", new TextMachine(), ReplicaOptions.defaults().withVoterCount(5));
             four.changeVoters(five, WAIT_TIMEOUT);
             assertEquals("ab", last.submit("b"));
             last.changeVoters(Set.of(3, 4, 5), WAIT_TIMEOUT);

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.gatun.PartitionPolicy;
 
 /** The steps of which scenarios in a {@link SimulatedGroup} consist. The commands are the numbers from 1. */
 abstract class ScriptedGroupTest {
@@ -23,7 +22,7 @@ abstract class ScriptedGroupTest {
 
     /** Starts the voters, and commits the first command. */
     final void start(final int nodes, final boolean isDurable) {
-        group = new SimulatedGroup(new SplittableRandom(nodes + seed), PartitionPolicy.majority(nodes));
+        group = new SimulatedGroup(new SplittableRandom(nodes + seed), nodes);
         group.setMaxBacklogBytes(maxBacklogBytes);
         group.stepWallClocks(wallClockUs);
         if (isDurable) {

@@ -25,7 +25,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.Member;
-import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaStatus;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.ipc.api.CsError;
@@ -215,7 +214,7 @@ final class SimulatedGroup {
     private static final long CLOCK_SKEW_US = 100;
 
     private final SplittableRandom random;
-    private final PartitionPolicy rule;
+    private final int voterCount;
     private final Map<Integer, Process> processes = new HashMap<>();
     private final Set<Process> slow = new HashSet<>();
     private final Set<Process> hung = new HashSet<>();
@@ -231,9 +230,9 @@ final class SimulatedGroup {
     private long wallClockOffsetUs;
     private Consumer<Process> afterDelivery = process -> {};
 
-    SimulatedGroup(final SplittableRandom random, final PartitionPolicy rule) {
+    SimulatedGroup(final SplittableRandom random, final int voterCount) {
         this.random = random;
-        this.rule = rule;
+        this.voterCount = voterCount;
     }
 
     /** Returns the snapshot of a state machine that has applied nothing. */
@@ -300,21 +299,21 @@ final class SimulatedGroup {
 
     /** Starts a process, which joins a view at the next {@link #partition}. */
     void start(final int node) {
-        start(node, rule);
+        start(node, voterCount);
     }
 
-    void start(final int node, final PartitionPolicy own) {
-        processes.put(node, new Process(newMember(node), own.voterCount(), false));
+    void start(final int node, final int ownVoterCount) {
+        processes.put(node, new Process(newMember(node), ownVoterCount, false));
     }
 
     /** Starts a process whose directory may replace the one with which its node has voted. */
     void startReplacement(final int node) {
-        processes.put(node, new Process(newMember(node), rule.voterCount(), true));
+        processes.put(node, new Process(newMember(node), voterCount, true));
     }
 
     /** Starts a second process on a node, identified by {@code number} from then on. */
     void startSecond(final int node, final int number) {
-        processes.put(number, new Process(newMember(node), rule.voterCount(), false));
+        processes.put(number, new Process(newMember(node), voterCount, false));
     }
 
     /**

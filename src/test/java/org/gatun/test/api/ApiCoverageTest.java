@@ -21,7 +21,6 @@ import org.gatun.client.Cfg;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapTrack;
 import org.gatun.client.Cpg;
-import org.gatun.client.CpgBuffer;
 import org.gatun.client.Quorum;
 import org.gatun.client.Sam;
 import org.gatun.client.VoteQuorum;
@@ -52,15 +51,8 @@ class ApiCoverageTest {
             "votequorum",
             "votequorum");
 
-    private static final List<Class<?>> JAVA = List.of(
-            Cfg.class,
-            Cmap.class,
-            CmapTrack.class,
-            Cpg.class,
-            CpgBuffer.class,
-            Quorum.class,
-            Sam.class,
-            VoteQuorum.class);
+    private static final List<Class<?>> JAVA =
+            List.of(Cfg.class, Cmap.class, CmapTrack.class, Cpg.class, Quorum.class, Sam.class, VoteQuorum.class);
     private static final List<Class<?>> JAVA_CALLS = List.of(
             ApiDriverLibrary.class,
             CfgCalls.class,
@@ -70,8 +62,8 @@ class ApiCoverageTest {
             SamCalls.class,
             VoteQuorumCalls.class);
     /**
-     * C functions without a Java equivalent. A Java listener holds its own context, and libcpg always reports the same
-     * flow control state.
+     * C functions without a Java equivalent. A Java listener holds its own context, libcpg always reports the same
+     * flow control state, and a Java client avoids a copy with {@link Cpg#tryClaim}.
      */
     private static final Set<String> WITHOUT_COUNTERPART = Set.of(
             "cmap_context_get",
@@ -79,6 +71,9 @@ class ApiCoverageTest {
             "cpg_context_get",
             "cpg_context_set",
             "cpg_flow_control_state_get",
+            "cpg_zcb_alloc",
+            "cpg_zcb_free",
+            "cpg_zcb_mcast_joined",
             "quorum_context_get",
             "quorum_context_set",
             "votequorum_context_get",

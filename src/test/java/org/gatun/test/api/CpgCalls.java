@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.gatun.client.Cpg;
-import org.gatun.client.CpgBuffer;
 import org.gatun.client.CpgClaim;
 import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.CpgListener;
@@ -28,7 +27,6 @@ final class CpgCalls extends ApiDriverLibrary<Cpg> {
     private static final int DRAIN_STEPS = 1000;
     private static final int STEP_MS = 20;
 
-    private final Map<String, CpgBuffer> buffers = new HashMap<>();
     private final Map<String, byte[]> groups = new HashMap<>();
     private boolean isFlooded;
     private int awaited;
@@ -83,19 +81,6 @@ final class CpgCalls extends ApiDriverLibrary<Cpg> {
                 "cpg_local_get",
                 command -> printResult(
                         "node=" + Integer.toUnsignedString(handle(command).localNodeId())));
-        calls.put("cpg_zcb_alloc", command -> {
-            buffers.put(command.text(2), handle(command).allocate(command.integer(3)));
-            printResult(CsError.OK);
-        });
-        calls.put(
-                "cpg_zcb_capacity",
-                command ->
-                        printResult("capacity=" + buffers.get(command.text(2)).capacity()));
-        calls.put("cpg_zcb_mcast_joined", this::multicastBuffer);
-        calls.put("cpg_zcb_free", command -> {
-            buffers.get(command.text(2)).close();
-            printResult(CsError.OK);
-        });
         calls.put("cpg_iterate", this::iterate);
     }
 
@@ -190,13 +175,6 @@ final class CpgCalls extends ApiDriverLibrary<Cpg> {
         }
     }
 
-    private void multicastBuffer(final ApiDriverCommand command) {
-        final CpgBuffer buffer = buffers.get(command.text(2));
-        final byte[] message = command.bytes(4);
-        MemorySegment.copy(message, 0, buffer.segment(), ValueLayout.JAVA_BYTE, buffer.offset(), message.length);
-        printResult(buffer.multicast(message.length));
-    }
-
     private void flood(final ApiDriverCommand command) throws CsException {
         final Cpg cpg = handle(command);
         isFlooded = true;
@@ -244,7 +222,6 @@ final class CpgCalls extends ApiDriverLibrary<Cpg> {
     @Override
     void reset() {
         super.reset();
-        buffers.clear();
         groups.clear();
     }
 }

@@ -22,13 +22,11 @@ import org.gatun.GatunException;
 import org.gatun.Group;
 import org.gatun.GroupListener;
 import org.gatun.Member;
-import org.gatun.PartitionPolicy;
 import org.gatun.QuorumState;
 import org.gatun.Replica;
+import org.gatun.ReplicaOptions;
 import org.gatun.View;
 import org.gatun.Votes;
-import org.gatun.Watch;
-import org.gatun.client.CfgShutdown;
 import org.gatun.examples.Chat;
 import org.gatun.ipc.api.CsError;
 import org.gatun.test.engines.Await;
@@ -157,17 +155,11 @@ class GatunTest extends MixedRing {
         final RecordingListener here = new RecordingListener();
         final RecordingListener there = new RecordingListener();
         final List<QuorumState> quorum = Collections.synchronizedList(new ArrayList<>());
-        final List<String> keys = Collections.synchronizedList(new ArrayList<>());
         try (Gatun gatun = connect(engine.nodeId());
                 Gatun peer = connect(other(engine.nodeId()));
                 Group group = gatun.join("restart", here);
                 Group peers = peer.join("restart", there)) {
             gatun.quorum().watch(quorum::add);
-            gatun.keys()
-                    .watch(
-                            "totem.cluster",
-                            change ->
-                                    keys.add(change.key() + "=" + change.value().orElseThrow()));
             // Only a member on the Gatun node has an incarnation.
             final Member self = group.self();
             assertEquals(kind == EngineKind.GATUN, self.incarnation() != 0);
@@ -208,7 +200,6 @@ class GatunTest extends MixedRing {
                     () -> quorum.getLast().isQuorate()
                             && quorum.getLast().nodeIds().size() == 2);
             assertTrue(quorum.contains(new QuorumState(false, List.of())));
-            assertEquals(List.of("totem.cluster_name=gatun-test"), keys);
         }
     }
 
@@ -272,8 +263,12 @@ class GatunTest extends MixedRing {
         final int count = 200;
         final int nodeId = node(EngineKind.GATUN);
         try (Gatun gatun = connect(nodeId);
-                Replica counter =
-                        open(nodeId, () -> gatun.replicate("counter", new Counter(), PartitionPolicy.majority(1)))) {
+                Replica counter = open(
+                        nodeId,
+                        () -> gatun.replicate(
+                                "counter",
+                                new Counter(),
+                                ReplicaOptions.defaults().withVoterCount(1)))) {
             counter.initialize();
             final List<Thread> threads = IntStream.range(0, 3)
                     .mapToObj(_ -> Thread.ofVirtual().start(() -> {
@@ -315,62 +310,14 @@ class GatunTest extends MixedRing {
     }
 
     private void checkVotesAndKeys() {
-        final List<String> changes = Collections.synchronizedList(new ArrayList<>());
         try (Gatun gatun = Gatun.builder().endpoint(ENDPOINT).connect()) {
             assertEquals(new QuorumState(true, List.of(1, 2)), gatun.quorum().state());
             assertEquals(new Votes(1, 2, 2, 2), gatun.quorum().votes());
             assertEquals(1000, gatun.keys().get("totem.token").orElseThrow().asLong());
-            assertEquals(
-                    List.of("nodelist.node.0.name", "nodelist.node.0.nodeid", "nodelist.node.0.ring0_addr"),
-                    List.copyOf(gatun.keys().list("nodelist.node.0.").keySet()));
-            gatun.keys().set("library.a", "1");
-            final Watch watch = gatun.keys()
-                    .watch(
-                            "library.",
-                            change -> changes.add(
-                                    change.key() + "=" + change.value().orElse(null)));
-            gatun.keys().set("library.a", "2");
-            gatun.keys().delete("library.a");
-            await("changes", () -> List.of("library.a=1", "library.a=2", "library.a=null"), () -> changes);
-            watch.close();
             assertFalse(gatun.keys().get("library.a").isPresent());
+            gatun.keys().set("library.a", "1");
+            assertEquals("1", gatun.keys().get("library.a").orElseThrow().asString());
         }
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void shouldReportAndShutDownNodes(final EngineKind kind) {
-        final EngineUnderTest engine = cluster().engine(node(kind));
-        final List<CfgShutdown> requests = Collections.synchronizedList(new ArrayList<>());
-        // Run everything on the host's thread, because node queries connect from the calling thread.
-        open(engine.nodeId(), () -> {
-            try (Gatun gatun = Gatun.builder().endpoint(ENDPOINT).connect()) {
-                assertEquals(engine.nodeId(), gatun.nodes().self());
-                assertEquals(
-                        cluster().engines().stream()
-                                .map(node ->
-                                        node.nodeId() + " true " + node.host().ipv4())
-                                .toList(),
-                        gatun.nodes().all().stream()
-                                .map(node -> node.nodeId() + " " + node.isReachable() + " "
-                                        + node.links().getFirst().address())
-                                .toList());
-                assertEquals(
-                        CsError.NOT_EXIST,
-                        assertThrows(GatunException.class, () -> gatun.nodes().kill(9, "not there"))
-                                .error());
-                gatun.nodes().reload();
-                final Watch watch = gatun.nodes().watchShutdown(how -> !requests.add(how));
-                assertFalse(gatun.nodes().shutDown(CfgShutdown.REQUEST));
-                watch.close();
-                assertTrue(gatun.nodes().shutDown(CfgShutdown.REQUEST));
-            }
-            return kind;
-        });
-        assertEquals(List.of(CfgShutdown.REQUEST), requests);
-        assertTrue(engine.awaitExit(WAIT_TIMEOUT));
-        engine.start();
-        cluster().awaitRing(cluster().mix().nodeIds(), Cluster.FORMATION);
     }
 
     /** {@code SafeDeliveryTest} covers rings that support safe delivery. */

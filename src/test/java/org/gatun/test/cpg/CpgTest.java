@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.File;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.gatun.client.CpgBuffer;
 import org.gatun.ipc.api.CsError;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
@@ -43,7 +41,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("mixes")
 class CpgTest {
     private static final AtomicInteger NEXT = new AtomicInteger();
-    private static final String ZERO_COPY_FILES = "corosync_zerocopy-.*";
 
     @Parameter
     EngineMix mix;
@@ -131,33 +128,6 @@ class CpgTest {
         try (RecordingCpgClient one = new RecordingCpgClient(host1, false);
                 Arena arena = Arena.ofConfined()) {
             assertThrows(IndexOutOfBoundsException.class, () -> one.cpg().multicast(arena.allocate(10, 8), 1, 10));
-        }
-    }
-
-    @Test
-    void shouldMulticastFromSharedBuffers() throws Exception {
-        final String group = newGroup();
-        final List<String> before = sharedMemory(ZERO_COPY_FILES);
-        try (RecordingCpgClient one = new RecordingCpgClient(host1, false);
-                RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
-            try (CpgBuffer buffer = one.cpg().allocate(500_000)) {
-                assertEquals(CsError.NOT_EXIST, buffer.multicast(10));
-                one.joined(group);
-                two.joined(group);
-                final List<String> expected = new ArrayList<>();
-                for (final int length : new int[] {0, 1, 39, 4096, 500_000}) {
-                    final byte[] message = new byte[length];
-                    new Random(length).nextBytes(message);
-                    MemorySegment.copy(message, 0, buffer.segment(), ValueLayout.JAVA_BYTE, buffer.offset(), length);
-                    one.retry("multicast", () -> buffer.multicast(length));
-                    expected.add("1 " + RecordingCpgClient.describe(message));
-                }
-                two.await("all delivered", () -> two.messages.size() == expected.size());
-                assertEquals(expected, two.messages);
-                assertThrows(IllegalArgumentException.class, () -> buffer.multicast(500_001));
-            }
-            // Other processes create and remove such files too.
-            two.await("no file is left", () -> before.containsAll(sharedMemory(ZERO_COPY_FILES)));
         }
     }
 

@@ -27,8 +27,8 @@ import java.util.stream.IntStream;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
-import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
+import org.gatun.ReplicaOptions;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateLostException;
 import org.gatun.StateMachine;
@@ -164,7 +164,8 @@ class EmbeddedReplicaTest {
         startEngines(nodes);
         final List<Replica> replicas = new ArrayList<>();
         sessions.subList(0, 3)
-                .forEach(gatun -> replicas.add(gatun.replicate(NAME, new Rows(), PartitionPolicy.majority(3))));
+                .forEach(gatun -> replicas.add(gatun.replicate(
+                        NAME, new Rows(), ReplicaOptions.defaults().withVoterCount(3))));
         replicas.getFirst().initialize();
         replicas.forEach(replica -> replica.awaitReady(TIMEOUT));
         IntStream.range(0, 10).forEach(i -> append(replicas.get(i % 3)));

@@ -23,7 +23,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
-import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.StateLostException;
@@ -90,8 +89,7 @@ final class RegisterProgram {
 
     public static void main(final String[] arguments) throws IOException, InterruptedException {
         System.setErr(System.out);
-        final ReplicaOptions options =
-                ReplicaOptions.defaults().withPolicy(PartitionPolicy.majority(Integer.parseInt(arguments[1])));
+        final ReplicaOptions options = ReplicaOptions.defaults().withVoterCount(Integer.parseInt(arguments[1]));
         final RegisterProgram program = new RegisterProgram(
                 Path.of(arguments[0]), arguments.length > 2 ? options.withDirectory(Path.of(arguments[2])) : options);
         final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.gatun.Gatun;
-import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.StateMachine;
@@ -49,7 +48,7 @@ class ReplicaInteropTest {
     private static final Duration TICK = Duration.ofSeconds(1);
 
     private static final ReplicaOptions OPTIONS = ReplicaOptions.defaults()
-            .withPolicy(PartitionPolicy.majority(2))
+            .withVoterCount(2)
             .withStallBound(TICK.multipliedBy(10))
             .withStartTimeout(TIMEOUT);
     private static final int COMMANDS = 20;

@@ -69,9 +69,14 @@ final class Application implements SimulatedEndpoint {
         return server.hasCrashed();
     }
 
+    /** Returns the endpoint of a process with the next pid. */
+    Connector newProcess() {
+        return new SimulatedProcess(server, disk, nextPid.getAndIncrement());
+    }
+
     @Override
     public Gatun startSession(final Duration timeout, final boolean isPolledByCaller) {
-        final Connector process = new SimulatedProcess(server, disk, nextPid.getAndIncrement());
+        final Connector process = newProcess();
         final Gatun session = Session.start(process, server::newPoller, timeout, isPolledByCaller);
         sessions.add(session);
         pids.put(session, process.pid());

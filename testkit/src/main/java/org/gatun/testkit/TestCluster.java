@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.gatun.Gatun;
 import org.gatun.GatunBuilder;
+import org.gatun.ipc.api.ClientEndpoint;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -86,6 +87,7 @@ public final class TestCluster implements BeforeAllCallback, BeforeEachCallback,
      * Makes the cluster start with an empty {@link org.gatun.coordination.Store}, and returns this extension. Each node runs a
      * server with a temporary directory, which starts again after {@link #restart} and {@link #repairDisk}. The servers load
      * RocksDB's native library, so pass {@code --enable-native-access=ALL-UNNAMED} to the JVM.
+     * Like the store's API, this method is a preview.
      *
      * @param lease see {@link org.gatun.coordination.StoreServer.Options#withLease}. It runs in real time, which faults do not
      *     skip: the lock of a node that has crashed or is cut off passes on only after this time. A busy machine or a breakpoint can
@@ -113,6 +115,17 @@ public final class TestCluster implements BeforeAllCallback, BeforeEachCallback,
     /** Returns a builder for a connection with other options than those of {@link #connect}. */
     public GatunBuilder builder(final int node) {
         return Gatun.builder().endpoint(simulation().application(check(node)));
+    }
+
+    /**
+     * Returns an endpoint of a node's engine for the classes of {@link org.gatun.client}, such as {@code Cfg} and {@code
+     * Cmap}. Its connections belong to one new process, and are lost when the node crashes or the cluster stops. They have
+     * no real file descriptors, so wait for their events in {@code dispatch}.
+     *
+     * @throws IllegalStateException if the node has crashed
+     */
+    public ClientEndpoint endpoint(final int node) {
+        return simulation().application(check(node)).newProcess();
     }
 
     /**

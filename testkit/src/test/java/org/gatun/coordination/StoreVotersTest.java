@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.gatun.PartitionPolicy;
 import org.gatun.StateLostException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,7 @@ class StoreVotersTest extends StoreFixture {
 
     StoreVotersTest() {
         super(6);
-        replicaOptions = replicaOptions.withPolicy(PartitionPolicy.majority(3));
+        replicaOptions = replicaOptions.withVoterCount(3);
     }
 
     private Store moveVotersWhileTheFirstDiskHangs() {

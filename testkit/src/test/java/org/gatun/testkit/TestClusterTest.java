@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +31,12 @@ import org.gatun.QuorumState;
 import org.gatun.Replica;
 import org.gatun.StateMachine;
 import org.gatun.View;
+import org.gatun.client.Cfg;
 import org.gatun.client.CfgShutdown;
+import org.gatun.client.Cmap;
+import org.gatun.client.CmapMap;
 import org.gatun.client.CpgReason;
+import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -174,7 +179,7 @@ class TestClusterTest {
         cluster.run(2, () -> {
             try (Gatun gatun = CompletableFuture.supplyAsync(Gatun::connect, Thread::startVirtualThread)
                     .join()) {
-                assertEquals(2, gatun.nodes().self());
+                assertEquals(2, gatun.join("own", (_, _) -> {}).self().nodeId());
                 started.countDown();
                 Thread.sleep(Long.MAX_VALUE);
             } finally {
@@ -221,12 +226,31 @@ class TestClusterTest {
     }
 
     @Test
-    void shouldStopEnginesOnRequest() {
+    void shouldReportKeyChangesUntilTheNodeCrashes() throws CsException {
+        final List<String> changes = new ArrayList<>();
+        try (Cmap cmap = Cmap.open(cluster.endpoint(2), CmapMap.ICMAP)) {
+            cmap.trackPrefix(
+                    "app.", EnumSet.allOf(Cmap.Event.class), (change, key, _, _) -> changes.add(change + " " + key));
+            cluster.connect(1).keys().set("app.a", "1");
+            cluster.connect(2).keys().set("app.b", "2");
+            assertEquals(1, cmap.dispatch(Integer.MAX_VALUE, -1));
+            assertEquals(List.of("ADDED app.b"), changes);
+            cluster.crash(2);
+            assertEquals(-CsError.LIBRARY.code(), cmap.dispatch(1, -1));
+        }
+    }
+
+    @Test
+    void shouldStopEnginesOnRequest() throws CsException {
         final Gatun gatun = cluster.connect(1);
-        gatun.nodes().reload();
-        gatun.nodes().kill(2, "a test");
+        try (Cfg cfg = Cfg.open(cluster.endpoint(1), (_, _) -> {})) {
+            assertEquals(CsError.OK, cfg.reload());
+            assertEquals(CsError.OK, cfg.killNode(2, "a test"));
+        }
         cluster.await(() -> gatun.quorum().state().nodeIds().equals(List.of(1, 3)));
-        assertTrue(cluster.connect(3).nodes().shutDown(CfgShutdown.REQUEST));
+        try (Cfg cfg = Cfg.open(cluster.endpoint(3), (_, _) -> {})) {
+            cluster.await(() -> cfg.tryShutdown(CfgShutdown.REQUEST) == CsError.OK);
+        }
         cluster.await(() -> gatun.quorum().state().nodeIds().equals(List.of(1)));
         final GatunException refusal = assertThrows(
                 GatunException.class,

@@ -6,7 +6,6 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
-import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaOptions;
 import org.gatun.ReplicaStatus;
 import org.gatun.ReplicaStatus.Phase;
@@ -47,8 +46,8 @@ final class ServeTool extends ServerTool {
                 "--voters",
                 "<count>",
                 "The number of servers of a new store. Default: the number of configured nodes.",
-                text -> replica = replica.withPolicy(PartitionPolicy.majority((int)
-                        number(text, 1, Integer.MAX_VALUE, name() + ": --voters expects a positive number: " + text))));
+                text -> replica = replica.withVoterCount((int)
+                        number(text, 1, Integer.MAX_VALUE, name() + ": --voters expects a positive number: " + text)));
     }
 
     @Override
