@@ -5,7 +5,7 @@
   <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>1.0.0</version></parent>
   <artifactId>gatun-coordination</artifactId>
   <name>gatun-coordination</name>
-  <description>A replicated store with locks, leader election, maps and counters, and typed state machines</description>
+  <description>Preview, whose API can change in a minor version: a replicated store with locks, leader election, maps and counters, and typed state machines</description>
   <properties>
     <!-- The oldest Jackson that Codec.json supports. The tests of the test kit and the examples use the root's version. -->
     <jackson.version>3.1.0</jackson.version>
