@@ -7,5 +7,5 @@ module org.gatun.replica {
     exports org.gatun.replica;
 
     provides org.gatun.spi.ReplicaProvider with
-            org.gatun.replica.GroupReplicaProvider;
+            org.gatun.replica.host.GroupReplicaProvider;
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.gatun.Replica;
 import org.gatun.ReplicaStatus;
+import org.gatun.replica.host.GroupReplica;
 import org.jspecify.annotations.NullMarked;
 
 /**
