@@ -1,4 +1,7 @@
-/** The interfaces through which {@code gatun-replica} plugs into this library. Applications do not use them. */
+/**
+ * The interfaces through which {@code gatun-replica}, {@code gatun-coordination} and the test kit plug into this library.
+ * They are not public API, and can change in any release.
+ */
 @NullMarked
 package org.gatun.spi;
 
