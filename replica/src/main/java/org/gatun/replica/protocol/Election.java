@@ -76,6 +76,11 @@ final class Election {
         ticks++;
     }
 
+    /** Returns whether this replica, as the coordinator, has announced a decision that begins an epoch. That one is final. */
+    boolean hasAnnouncedEpoch() {
+        return announced != null && announced.beginsEpoch();
+    }
+
     /** Returns the members that have not reported their positions. */
     List<Member> silentMembers() {
         return members.stream().filter(member -> !positions.containsKey(member)).toList();

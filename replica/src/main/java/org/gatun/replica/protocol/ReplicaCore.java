@@ -29,6 +29,13 @@ import org.gatun.replica.port.ReplicaFailure;
 import org.gatun.replica.port.ReplicaHost;
 import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.protocol.Decision.Outcome;
+import org.gatun.replica.protocol.ReplicaState.Blocked;
+import org.gatun.replica.protocol.ReplicaState.Decided;
+import org.gatun.replica.protocol.ReplicaState.Electing;
+import org.gatun.replica.protocol.ReplicaState.Idle;
+import org.gatun.replica.protocol.ReplicaState.InElection;
+import org.gatun.replica.protocol.ReplicaState.InEpoch;
+import org.gatun.replica.protocol.ReplicaState.Step;
 import org.gatun.replica.transfer.Transfers;
 import org.gatun.replica.wire.Batch;
 import org.gatun.replica.wire.Epoch;
@@ -41,9 +48,31 @@ import org.gatun.replica.wire.VoterSet;
 
 /**
  * The replication protocol as a deterministic state machine without threads or timers: it consumes views and messages,
- * and emits messages. Section 9 of {@code docs/PROTOCOL.md} explains it, {@link ReplicaState} has its states, and
- * {@code src/test/spin/replica.pml} is its model. This class runs the elections, and {@link EpochState} the epochs
- * between them. Not thread-safe.
+ * and emits messages. Section 9 of {@code docs/PROTOCOL.md} explains it, and {@code src/test/spin/replica.pml} is its
+ * model. This class runs the elections, and {@link EpochState} the epochs between them. Not thread-safe.
+ *
+ * <p>Its {@link ReplicaState} changes only as follows.
+ *
+ * <pre>
+ *  from                      to                 event
+ *  any but WITHDRAWN         DISCONNECTED       the engine is lost
+ *  any but WITHDRAWN         AWAITING_ELECTION  a view, or the end of a ring
+ *  any but WITHDRAWN         Electing           a PREPARE
+ *  Electing, Blocked         Blocked            a DECISION that begins no epoch; late positions can cause another
+ *  Electing, Blocked         InEpoch            a DECISION that begins an epoch
+ *  any                       WITHDRAWN          too many entries wait for the state machine or the disk
+ *  WITHDRAWN                 AWAITING_ELECTION  half of them are left; DISCONNECTED if there is no view
+ * </pre>
+ *
+ * Blocked and InEpoch begin at the {@link Step} PENDING.
+ *
+ * <pre>
+ *  from                      to                 event
+ *  PENDING                   CATCHING_UP        the own PROMISE is delivered too, and the log differs from the decision's
+ *  PENDING                   CAUGHT_UP          the same, but no transfer is needed
+ *  CATCHING_UP               CAUGHT_UP          a transfer is complete
+ *  CAUGHT_UP (only InEpoch)  READY              the epoch is active
+ * </pre>
  *
  * <p>To create a state or to change its voters, a replica starts an election, and applies the request of its own
  * application as the coordinator. Of concurrent requests, one takes effect and the others then see its result.
@@ -66,17 +95,9 @@ public final class ReplicaCore {
     public final SubmissionTracker submissions;
 
     private final ReplicaHost host;
-    private ReplicaState state = ReplicaState.DISCONNECTED;
+    private ReplicaState state = Idle.DISCONNECTED;
     /** The members of the view, or empty from the loss of the engine or the end of a ring until the next. */
     private List<Member> members = List.of();
-    /** The latest election in this view, or {@code null}. */
-    private Election election;
-    /** Its latest decision, or {@code null}. */
-    private Decision decision;
-    /** The transfers of that decision, or {@code null}. */
-    private Transfers transfers;
-    /** The epoch that the decision began, or {@code null}. */
-    private EpochState epoch;
 
     /** The tick after which this replica starts the view's first election itself, unless it has started one. */
     private long electionTick = Long.MAX_VALUE;
@@ -104,11 +125,6 @@ public final class ReplicaCore {
         submissions = context.submissions;
     }
 
-    private void enter(final ReplicaState next) {
-        check(state.canEnter(next), "a replica changes its state only as its table allows");
-        state = next;
-    }
-
     /** Submits a command or a linearizable read. */
     public SubmittedCommand submit(final SubmittedCommand submission) {
         submission.tick = context.ticks;
@@ -128,7 +144,7 @@ public final class ReplicaCore {
     }
 
     private boolean isActive() {
-        return epoch != null && epoch.isActive();
+        return state instanceof final InEpoch current && current.epoch().isActive();
     }
 
     /** Returns whether the state is lost and this replica's application has not chosen how to continue. */
@@ -142,8 +158,8 @@ public final class ReplicaCore {
      * sends it.
      */
     private void sendLossCheck() {
-        if (decision != null) {
-            host.send(ReplicaMessages.of(LOSS_CHECK, election.epoch, submissions.lastOrdinal()));
+        if (state instanceof final Decided current) {
+            host.send(ReplicaMessages.of(LOSS_CHECK, current.election().epoch, submissions.lastOrdinal()));
         }
     }
 
@@ -168,7 +184,7 @@ public final class ReplicaCore {
 
     /** Withdraws the application's choice, unless this replica has already announced a new state. */
     public void cancelRecovery() {
-        if (election == null || election.announced == null || !election.announced.beginsEpoch()) {
+        if (!(state instanceof final InElection current && current.election().hasAnnouncedEpoch())) {
             dropRecovery();
         }
     }
@@ -193,16 +209,17 @@ public final class ReplicaCore {
 
     /** Starts the election that begins or ends the joint epoch of a change. */
     private void changeVotersIfDue() {
-        if (state != ReplicaState.READY
+        if (!(state instanceof final InEpoch ready && ready.step() == Step.READY)
                 || wantedVoters == null && !context.voters().isJoint()) {
             return;
         }
+        final EpochState epoch = ready.epoch();
         final VoterSet current = context.voters();
         if (wantedVoters != null && !current.isJoint() && current.nodes().equals(wantedVoters.nodes())) {
             wantedVoters = null;
         }
         final boolean isDue = current.isJoint()
-                ? wantedVoters != null || decision.leader().equals(context.self)
+                ? wantedVoters != null || ready.decision().leader().equals(context.self)
                 : wantedVoters != null
                         && current.canChangeTo(wantedVoters, epoch.joinedNodes().keySet());
         if (isDue && proposed.number() <= epoch.epoch.number()) {
@@ -213,7 +230,7 @@ public final class ReplicaCore {
 
     /** Returns what the replica is doing, for a status or the message of a timeout. */
     public StatusReport report() {
-        return new StatusReport(context, state, election, decision, epoch, transfers, isLost() ? loss : null);
+        return new StatusReport(context, state, isLost() ? loss : null);
     }
 
     /** Releases the snapshots. Must not be called while another method is running. */
@@ -226,7 +243,7 @@ public final class ReplicaCore {
     public void onView(final List<Member> viewMembers, final Member self) {
         context.onView(self);
         context.outcomes.onView(viewMembers);
-        leaveView(ReplicaState.ELECTING);
+        leaveView(Idle.AWAITING_ELECTION);
         members = viewMembers;
         elections = 0;
         // The first tick may come right after the view.
@@ -238,34 +255,45 @@ public final class ReplicaCore {
 
     /** Handles the end of the regular configuration, after which other members may deliver what this one does not. */
     public void onRingEnd() {
-        leaveView(ReplicaState.ELECTING);
+        leaveView(Idle.AWAITING_ELECTION);
     }
 
     /** Handles the loss of the group. Until the next view, submissions are queued and can be abandoned. */
     public void onDisconnect() {
-        leaveView(ReplicaState.DISCONNECTED);
+        leaveView(Idle.DISCONNECTED);
     }
 
-    private void leaveView(final ReplicaState next) {
-        leaveEpoch(state == ReplicaState.WITHDRAWN ? state : next);
+    private void leaveView(final Idle next) {
+        enter(state == Idle.WITHDRAWN ? state : next);
         members = List.of();
         knownDirectories = Map.of();
-        election = null;
         proposed = Epoch.NONE;
     }
 
-    private void leaveEpoch(final ReplicaState next) {
-        enter(next);
-        if (epoch != null) {
-            epoch.end();
+    /** Enters a state, and ends the epoch and the transfers of the former one. */
+    private void enter(final ReplicaState next) {
+        final ReplicaState former = state;
+        state = next;
+        if (former instanceof final InEpoch inEpoch) {
+            inEpoch.epoch().end();
         }
-        if (transfers != null) {
-            transfers.end();
+        if (former instanceof final Decided decided) {
+            decided.transfers().end();
         }
         submissions.setSender(null);
-        epoch = null;
-        transfers = null;
-        decision = null;
+    }
+
+    /** Takes the next step in following the current decision, and returns the new state. */
+    private Decided advanceTo(final Step next) {
+        final Decided advanced = decided().advanceTo(next);
+        state = advanced;
+        return advanced;
+    }
+
+    /** Returns the state where it must have a decision, as in the callbacks of transfers and epochs. */
+    private Decided decided() {
+        check(state instanceof Decided, "transfers and epochs end with their decision");
+        return (Decided) state;
     }
 
     /** Handles a timer tick, of which there are {@link ReplicaContext#TICKS_PER_STALL_BOUND} per stall bound. */
@@ -273,25 +301,24 @@ public final class ReplicaCore {
         context.ticks++;
         context.applier.onTick();
         final long backlogBytes = Math.max(context.applier.backlogBytes(), context.store.backlogBytes())
-                + (epoch == null ? 0 : epoch.bufferedBytes());
+                + (state instanceof final InEpoch inEpoch ? inEpoch.epoch().bufferedBytes() : 0);
         // Only at a tick, because a burst of resent commands may exceed the limit for a moment.
         if (backlogBytes > context.settings.maxBacklogBytes()) {
-            if (state != ReplicaState.WITHDRAWN) {
+            if (state != Idle.WITHDRAWN) {
                 host.log(
                         Level.WARNING,
                         "stops voting until it has caught up: " + backlogBytes
                                 + " bytes wait for its disk or its state machine",
                         null);
             }
-            leaveEpoch(ReplicaState.WITHDRAWN);
-            election = null;
-        } else if (state == ReplicaState.WITHDRAWN) {
+            enter(Idle.WITHDRAWN);
+        } else if (state == Idle.WITHDRAWN) {
             if (backlogBytes <= context.settings.maxBacklogBytes() / 2) {
-                enter(members.isEmpty() ? ReplicaState.DISCONNECTED : ReplicaState.ELECTING);
+                enter(members.isEmpty() ? Idle.DISCONNECTED : Idle.AWAITING_ELECTION);
                 startElection();
             }
-        } else if (election != null) {
-            checkProgress();
+        } else if (state instanceof final InElection current) {
+            checkProgress(current.election());
         } else if (context.ticks > electionTick) {
             startElection();
         }
@@ -299,17 +326,17 @@ public final class ReplicaCore {
         context.store.onTick();
     }
 
-    private void checkProgress() {
-        if (epoch != null) {
-            epoch.onTick();
-        } else if (election.coordinator.equals(context.self)) {
+    private void checkProgress(final Election election) {
+        if (state instanceof final InEpoch current) {
+            current.epoch().onTick();
+        } else if (isCoordinator(election)) {
             election.onTick();
-            decide();
+            decide(election);
             host.send(ReplicaMessages.of(KEEPALIVE, election.epoch));
         }
-        if (state == ReplicaState.CATCHING_UP) {
-            transfers.receiver().onTick();
-        } else if (state == ReplicaState.READY) {
+        if (state.isAt(Step.CATCHING_UP)) {
+            decided().transfers().receiver().onTick();
+        } else if (state.isAt(Step.READY)) {
             elections = 0;
         }
         if (isWaiting() && !election.isEchoInFlight && !context.store.isWriting()) {
@@ -318,20 +345,27 @@ public final class ReplicaCore {
         }
     }
 
+    private boolean isCoordinator(final Election election) {
+        return election.coordinator.equals(context.self);
+    }
+
     /** Returns whether this replica is waiting for one particular other. */
     private boolean isWaiting() {
         return switch (state) {
-            case CATCHING_UP -> !transfers.receiver().isWriting();
-            case ELECTING, BLOCKED -> epoch != null || !election.coordinator.equals(context.self);
-            default -> false;
+            case Idle _ -> false;
+            case final Decided current
+            when current.step() == Step.CATCHING_UP ->
+                !current.transfers().receiver().isWriting();
+            case final InEpoch current -> current.step() == Step.PENDING;
+            case final InElection current -> !isCoordinator(current.election());
         };
     }
 
     /** Handles this replica's own ECHO, which proves that all earlier messages have been delivered. */
-    private void onEcho() {
+    private void onEcho(final Election election) {
         election.isEchoInFlight = false;
         if (isWaiting() && ++election.idleTicks >= MAX_IDLE_TICKS * Math.max(1, elections)) {
-            if (state == ReplicaState.CATCHING_UP && transfers.tryNextSource()) {
+            if (state.isAt(Step.CATCHING_UP) && decided().transfers().tryNextSource()) {
                 election.idleTicks = 0;
             } else {
                 startElection();
@@ -340,7 +374,7 @@ public final class ReplicaCore {
     }
 
     private void startElection() {
-        if (!members.isEmpty() && state != ReplicaState.WITHDRAWN) {
+        if (!members.isEmpty() && state != Idle.WITHDRAWN) {
             electionTick = Long.MAX_VALUE;
             lastProposed = Math.max(lastProposed, context.promised()) + 1;
             proposed = new Epoch(lastProposed, context.newId());
@@ -351,48 +385,96 @@ public final class ReplicaCore {
     /** Handles the next message from the group, or a datagram. Ignores what is not from a replica. */
     public void onMessage(final Member from, final ByteBuffer message) {
         final byte kind = ReplicaMessages.getKind(message);
-        if (kind == 0 || state == ReplicaState.WITHDRAWN) {
+        if (kind == 0 || state == Idle.WITHDRAWN) {
             return;
         }
         final Epoch messageEpoch = Epoch.get(message);
         if (kind == PREPARE) {
             onPrepare(from, messageEpoch);
-        } else if (election != null && messageEpoch.equals(election.epoch)) {
-            onMessage(from, kind, message);
+        } else if (state instanceof final InElection current && messageEpoch.equals(current.election().epoch)) {
+            switch (current) {
+                case final Electing electing -> onElectionMessage(electing.election(), from, kind, message);
+                case final Blocked blocked -> onMessageAfterDecision(blocked, from, kind, message);
+                case final InEpoch inEpoch -> onMessageInEpoch(inEpoch, from, kind, message);
+            }
         }
     }
 
-    private void onMessage(final Member from, final byte kind, final ByteBuffer message) {
-        final boolean isOwn = from.equals(context.self);
-        if (kind == COMMAND && epoch != null) {
-            epoch.onCommand(from, message);
-        } else if (kind == VOTE && epoch != null) {
-            epoch.onVote(from, message);
-            changeVotersIfDue();
-        } else if (kind == PROMISE) {
-            onPromise(from, LogPosition.get(message));
-        } else if (kind == DECISION && from.equals(election.coordinator)) {
-            onDecision(Decision.get(message));
-        } else if (kind == TRANSFER_REQUEST && state.isCaughtUp()) {
-            transfers.onRequest(from, message);
-        } else if (kind == FETCH && state.isCaughtUp()) {
-            transfers.onFetch(from, message);
-        } else if ((kind == CHUNK || kind == TRANSFER_STATUS) && state == ReplicaState.CATCHING_UP) {
-            election.idleTicks = transfers.onReply(kind, message) ? 0 : election.idleTicks;
-        } else if (kind == ECHO && isOwn) {
-            onEcho();
-        } else if (kind == KEEPALIVE && state != ReplicaState.CATCHING_UP) {
-            election.idleTicks = 0;
-        } else if (kind == LOSS_CHECK && isOwn && isLost()) {
-            submissions.rejectUpTo(message.getLong(), loss);
+    private void onMessageInEpoch(final InEpoch current, final Member from, final byte kind, final ByteBuffer message) {
+        switch (kind) {
+            case COMMAND -> current.epoch().onCommand(from, message);
+            case VOTE -> {
+                current.epoch().onVote(from, message);
+                changeVotersIfDue();
+            }
+            default -> onMessageAfterDecision(current, from, kind, message);
+        }
+    }
+
+    private void onMessageAfterDecision(
+            final Decided current, final Member from, final byte kind, final ByteBuffer message) {
+        switch (current.step()) {
+            case PENDING -> onElectionMessage(current.election(), from, kind, message);
+            case CATCHING_UP -> onMessageWhileCatchingUp(current, from, kind, message);
+            case CAUGHT_UP, READY -> onMessageWhenCaughtUp(current, from, kind, message);
+        }
+    }
+
+    private void onMessageWhileCatchingUp(
+            final Decided current, final Member from, final byte kind, final ByteBuffer message) {
+        switch (kind) {
+            case CHUNK, TRANSFER_STATUS -> {
+                if (current.transfers().onReply(kind, message)) {
+                    current.election().idleTicks = 0;
+                }
+            }
+            case KEEPALIVE -> {
+                // This replica waits for its source, so a sign of life from the coordinator is no progress.
+            }
+            default -> onElectionMessage(current.election(), from, kind, message);
+        }
+    }
+
+    private void onMessageWhenCaughtUp(
+            final Decided current, final Member from, final byte kind, final ByteBuffer message) {
+        switch (kind) {
+            case TRANSFER_REQUEST -> current.transfers().onRequest(from, message);
+            case FETCH -> current.transfers().onFetch(from, message);
+            default -> onElectionMessage(current.election(), from, kind, message);
+        }
+    }
+
+    /** Handles the kinds that can arrive both before and after a decision. */
+    private void onElectionMessage(
+            final Election election, final Member from, final byte kind, final ByteBuffer message) {
+        switch (kind) {
+            case PROMISE -> onPromise(election, from, LogPosition.get(message));
+            case DECISION -> {
+                if (from.equals(election.coordinator)) {
+                    onDecision(election, Decision.get(message));
+                }
+            }
+            case KEEPALIVE -> election.idleTicks = 0;
+            case ECHO -> {
+                if (from.equals(context.self)) {
+                    onEcho(election);
+                }
+            }
+            case LOSS_CHECK -> {
+                if (from.equals(context.self) && isLost()) {
+                    submissions.rejectUpTo(message.getLong(), loss);
+                }
+            }
+            default -> {
+                // The message is for replicas in another state.
+            }
         }
     }
 
     private void onPrepare(final Member from, final Epoch next) {
         // An election that was restarted immediately because its number was too low does not extend the timeout.
-        elections += election == null || decision != null || election.idleTicks > 0 ? 1 : 0;
-        leaveEpoch(ReplicaState.ELECTING);
-        election = new Election(next, from, members);
+        elections += state instanceof final Electing former && former.election().idleTicks == 0 ? 0 : 1;
+        enter(new Electing(new Election(next, from, members)));
         final LogPosition position = context.position();
         context.promise(
                 next,
@@ -400,7 +482,7 @@ public final class ReplicaCore {
                         .flip()));
     }
 
-    private void onPromise(final Member from, final LogPosition position) {
+    private void onPromise(final Election election, final Member from, final LogPosition position) {
         if (position == null) {
             if (context.state().id() == 0) {
                 throw new ReplicaFailure(OTHER_VERSION + from, null);
@@ -410,10 +492,10 @@ public final class ReplicaCore {
         }
         election.positions.put(from, position);
         final boolean isRejected = position.promised() >= election.epoch.number();
-        if (decision != null && from.equals(context.self)) {
-            followDecision();
+        if (state instanceof final Decided current && from.equals(context.self)) {
+            followDecision(current);
         }
-        if (election.coordinator.equals(context.self) && isRejected) {
+        if (isCoordinator(election) && isRejected) {
             // The member has promised to reject this epoch, so a higher one is needed. Restart only once for all such
             // members, or elections would multiply.
             lastProposed = Math.max(lastProposed, position.promised());
@@ -421,14 +503,14 @@ public final class ReplicaCore {
                 election.isRestarted = true;
                 startElection();
             }
-        } else if (election.coordinator.equals(context.self)) {
-            decide();
+        } else if (isCoordinator(election)) {
+            decide(election);
         }
     }
 
     /** Announces the outcome. Late positions can change it until an epoch has begun. */
-    private void decide() {
-        if (election.isRestarted || election.announced != null && election.announced.beginsEpoch()) {
+    private void decide(final Election election) {
+        if (election.isRestarted || election.hasAnnouncedEpoch()) {
             return;
         }
         Decision next = election.decide(wantedVoters, knownDirectories);
@@ -448,20 +530,22 @@ public final class ReplicaCore {
         }
     }
 
-    private void onDecision(final Decision next) {
+    private void onDecision(final Election election, final Decision next) {
         if (next == null) {
             throw new ReplicaFailure(OTHER_VERSION + election.coordinator, null);
         }
-        check(epoch == null, "an election begins at most one epoch");
-        leaveEpoch(ReplicaState.ELECTING);
-        election.idleTicks = 0;
-        decision = next;
-        logDecision();
-        transfers = new Transfers(context, election.epoch, next.start(), this::sources, this::onTransfer);
+        check(!(state instanceof InEpoch), "an election begins at most one epoch");
+        final Transfers transfers =
+                new Transfers(context, election.epoch, next.start(), this::sources, this::onTransfer);
         if (next.outcome().beginsEpoch()) {
-            epoch = new EpochState(context, election.epoch, next.start(), this::onReady);
+            final EpochState epoch = new EpochState(context, election.epoch, next.start(), this::onReady);
+            enter(new InEpoch(election, next, transfers, epoch, Step.PENDING));
             knownDirectories = Map.of();
+        } else {
+            enter(new Blocked(election, next, transfers, Step.PENDING));
         }
+        election.idleTicks = 0;
+        logDecision(election, next);
         loss = next.outcome() == Outcome.STATE_LOST
                 ? new StateLostException(election.describe(next), next.start().hasState())
                 : null;
@@ -471,11 +555,11 @@ public final class ReplicaCore {
             startElection();
         }
         if (election.positions.containsKey(context.self)) {
-            followDecision();
+            followDecision(decided());
         }
     }
 
-    private void logDecision() {
+    private void logDecision(final Election election, final Decision decision) {
         final String line = election.summarize(decision);
         if (!line.equals(loggedDecision)) {
             loggedDecision = line;
@@ -488,7 +572,10 @@ public final class ReplicaCore {
     }
 
     /** Compares the position that this replica has reported with the decision, once both have been delivered. */
-    private void followDecision() {
+    private void followDecision(final Decided current) {
+        final Election election = current.election();
+        final Decision decision = current.decision();
+        final boolean hasEpoch = current instanceof InEpoch;
         final LogPosition own = election.positions.get(context.self);
         if (own.promised() >= election.epoch.number()) {
             // It has promised to reject this epoch, and waits for the next.
@@ -497,7 +584,7 @@ public final class ReplicaCore {
         final LogPosition start = decision.start();
         final Refusal refusal = Refusal.of(start, context.self.nodeId(), own);
         // Without an epoch, it is still open which state is the foreign one.
-        if (refusal != null && (refusal != Refusal.FOREIGN || epoch != null)) {
+        if (refusal != null && (refusal != Refusal.FOREIGN || hasEpoch)) {
             throw refusal.failure();
         }
         if (start.hasState() && start.state().id() != own.state().id()) {
@@ -506,25 +593,24 @@ public final class ReplicaCore {
                     new StateLostException("the state was lost and recovered while this command was pending", true));
         }
         final long recorded = start.voters().directoryOf(context.self.nodeId());
-        if (epoch != null && recorded != 0 && recorded != own.directory()) {
+        if (hasEpoch && recorded != 0 && recorded != own.directory()) {
             if (election.positions.values().stream().anyMatch(other -> other.directory() == recorded)) {
                 throw Refusal.DUPLICATE.failure();
             }
             // Its promise came too late for the decision, so its votes would not count.
             knownDirectories = Map.of(context.self.nodeId(), own.directory());
             startElection();
-        } else if (decision.needsTransfer(context.self, epoch == null ? context.position() : own)) {
-            enter(ReplicaState.CATCHING_UP);
-            transfers.tryNextSource();
+        } else if (decision.needsTransfer(context.self, hasEpoch ? own : context.position())) {
+            advanceTo(Step.CATCHING_UP).transfers().tryNextSource();
         } else {
-            beginState();
+            beginState(decision, election.epoch);
             onCaughtUp();
         }
     }
 
     /** Makes the leader's log the start of a new state, if one begins. */
-    private void beginState() {
-        final LogPrefix origin = new LogPrefix(decision.start().index(), election.epoch.id());
+    private void beginState(final Decision decision, final Epoch epoch) {
+        final LogPrefix origin = new LogPrefix(decision.start().index(), epoch.id());
         if (decision.outcome() == Outcome.RECOVER_FROM_SNAPSHOT) {
             context.log.install(recovery.snapshot(), LogTail.at(new LogPrefix(origin.index() - 1, origin.epochId())));
         }
@@ -535,29 +621,30 @@ public final class ReplicaCore {
 
     private Stream<Member> sources() {
         return Stream.concat(
-                Stream.of(decision.leader()), epoch == null ? Stream.empty() : epoch.joined.keySet().stream());
+                Stream.of(decided().decision().leader()),
+                state instanceof final InEpoch current ? current.epoch().joined.keySet().stream() : Stream.empty());
     }
 
     private void onTransfer(final Snapshot content, final LogTail tail) {
         context.log.install(content, tail);
-        if (epoch == null) {
-            context.join(decision.start(), decision.start().epoch());
+        if (state instanceof final Blocked blocked) {
+            final LogPosition start = blocked.decision().start();
+            context.join(start, start.epoch());
             context.store.sync(() -> {});
         }
         onCaughtUp();
     }
 
     private void onCaughtUp() {
-        enter(epoch == null ? ReplicaState.BLOCKED : ReplicaState.VOTING);
-        if (epoch != null) {
-            epoch.join();
+        if (advanceTo(Step.CAUGHT_UP) instanceof final InEpoch current) {
+            current.epoch().join();
         }
     }
 
     private void onReady() {
-        enter(ReplicaState.READY);
+        final InEpoch ready = (InEpoch) advanceTo(Step.READY);
         dropRecovery();
-        submissions.setSender(epoch::send);
+        submissions.setSender(ready.epoch()::send);
         changeVotersIfDue();
     }
 }

@@ -1,46 +1,83 @@
 package org.gatun.replica.protocol;
 
-/**
- * The states of a {@link ReplicaCore}. Only the transitions of this table are allowed.
- *
- * <pre>
- *  from                   to            event
- *  any but WITHDRAWN      DISCONNECTED  the engine is lost
- *  any but WITHDRAWN      ELECTING      a view, the end of a ring, a PREPARE, or a further DECISION of the election
- *  any                    WITHDRAWN     too many entries wait for the state machine or the disk
- *  WITHDRAWN              ELECTING      half of them are left; DISCONNECTED if there is no engine
- *  ELECTING               CATCHING_UP   the DECISION and the own PROMISE are delivered, and the log differs
- *  ELECTING, CATCHING_UP  BLOCKED       the log is as decided, and no epoch begins
- *  ELECTING, CATCHING_UP  VOTING        the log has the start of the epoch
- *  VOTING                 READY         the epoch is active
- * </pre>
- */
-enum ReplicaState {
-    DISCONNECTED,
-    /** The replica ignores the group. */
-    WITHDRAWN,
-    /** The replica is in no epoch, and its log does not change. */
-    ELECTING,
-    /** The replica receives the start of the epoch, and keeps delivered batches on the heap. */
-    CATCHING_UP,
-    /** There are too few voters, or the state is lost. */
-    BLOCKED,
-    /** The replica appends and votes. */
-    VOTING,
-    /** The replica also commits, and sends its submissions. */
-    READY;
+import static org.gatun.replica.port.ReplicaFailure.check;
 
-    boolean canEnter(final ReplicaState next) {
-        return switch (next) {
-            case DISCONNECTED, WITHDRAWN, ELECTING -> true;
-            case CATCHING_UP -> this == ELECTING;
-            case BLOCKED, VOTING -> this == ELECTING || this == CATCHING_UP;
-            case READY -> this == VOTING;
-        };
+import org.gatun.replica.transfer.Transfers;
+
+/** A state of a {@link ReplicaCore}, with the objects that exist only in that state. That class has the transitions. */
+sealed interface ReplicaState {
+    /** Returns whether an election is decided, and this replica has come exactly this far in following the decision. */
+    default boolean isAt(final Step step) {
+        return this instanceof final Decided decided && decided.step() == step;
     }
 
-    /** Returns whether the replica has done what the last decision asks of it, so that it can be a source. */
-    boolean isCaughtUp() {
-        return this == BLOCKED || this == VOTING || this == READY;
+    /** The replica takes part in no election. */
+    enum Idle implements ReplicaState {
+        /** There is no engine. */
+        DISCONNECTED,
+        /** The replica ignores the group, until its disk and its state machine have caught up. */
+        WITHDRAWN,
+        /** The members are changing, or none of them has started an election in this view. */
+        AWAITING_ELECTION
+    }
+
+    /** The replica follows the latest election of its view, and ignores the messages of all others. */
+    sealed interface InElection extends ReplicaState {
+        Election election();
+    }
+
+    /** The election has no decision yet, and the log does not change. */
+    record Electing(Election election) implements InElection {}
+
+    /** The replica follows the election's latest decision. */
+    sealed interface Decided extends InElection {
+        Decision decision();
+
+        Transfers transfers();
+
+        Step step();
+
+        /** Returns this state at its next step. */
+        Decided advanceTo(Step next);
+    }
+
+    /** The decision begins no epoch: there are too few voters, or the state is lost or in conflict. */
+    record Blocked(Election election, Decision decision, Transfers transfers, Step step) implements Decided {
+        @Override
+        public Blocked advanceTo(final Step next) {
+            return new Blocked(election, decision, transfers, step.advanceTo(next));
+        }
+    }
+
+    /** The decision has begun an epoch. */
+    record InEpoch(Election election, Decision decision, Transfers transfers, EpochState epoch, Step step)
+            implements Decided {
+        @Override
+        public InEpoch advanceTo(final Step next) {
+            return new InEpoch(election, decision, transfers, epoch, step.advanceTo(next));
+        }
+    }
+
+    /** How far the replica has come in following a decision. */
+    enum Step {
+        /** It has not compared its log with the decision, or may not follow that. The log does not change. */
+        PENDING,
+        /** It receives the log of the decision. In an epoch, it keeps the delivered batches on the heap. */
+        CATCHING_UP,
+        /** It has done what the decision asks, and can be a source for others. In an epoch, it appends and votes. */
+        CAUGHT_UP,
+        /** Its epoch is active, so it also commits, and sends its submissions. */
+        READY;
+
+        private Step advanceTo(final Step next) {
+            final boolean isAllowed = switch (this) {
+                case PENDING -> next == CATCHING_UP || next == CAUGHT_UP;
+                case CATCHING_UP -> next == CAUGHT_UP;
+                case CAUGHT_UP -> next == READY;
+                case READY -> false;
+            };
+            check(isAllowed, "a replica changes its state only as its table allows");
+            return next;
+        }
     }
 }
