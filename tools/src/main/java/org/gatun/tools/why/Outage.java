@@ -20,19 +20,23 @@ import static org.gatun.engine.service.journal.JournalField.TEXT;
 import static org.gatun.engine.service.journal.JournalField.TOKEN;
 import static org.gatun.engine.service.journal.JournalField.WAS;
 
+import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.gatun.engine.service.journal.JournalEntry;
 import org.gatun.engine.service.journal.JournalEntry.Kind;
@@ -43,6 +47,7 @@ import org.gatun.engine.service.journal.JournalEntry.Kind;
  */
 final class Outage {
     private static final String NOT_RECEIVED = "failed to receive messages";
+    private static final Pattern DOWN_LINK = Pattern.compile("(link \\d+) to nodes? (\\d+(?: \\d+)*)");
 
     private final List<Observation> reports;
     private final HostNames names;
@@ -331,6 +336,39 @@ final class Outage {
     static Optional<String> lagClause(final List<Observation> reports, final HostNames names) {
         final List<Integer> nodes = lagging(reports);
         return nodes.isEmpty() ? Optional.empty() : Optional.of(names.of(nodes) + ' ' + NOT_RECEIVED);
+    }
+
+    /**
+     * Returns a clause about the links that were found down from both ends, if there are any. One end is no evidence of a
+     * network fault, because its peer may have been paused.
+     */
+    static Optional<String> linkClause(final List<Observation> reports, final HostNames names) {
+        record Path(String link, int from, int to) {}
+        final Set<Path> down = new HashSet<>();
+        for (final Observation one : reports) {
+            DOWN_LINK.matcher(one.entry.text(DOWN_LINKS)).results().forEach(found -> {
+                for (final String peer : found.group(2).split(" ")) {
+                    down.add(new Path(found.group(1), one.node, new BigInteger(peer).intValue()));
+                }
+            });
+        }
+        final List<String> clauses = new ArrayList<>();
+        down.stream()
+                .filter(path -> down.contains(new Path(path.link, path.to, path.from)))
+                .collect(Collectors.groupingBy(Path::link, TreeMap::new, Collectors.toList()))
+                .forEach((link, paths) -> {
+                    final List<Integer> ends = paths.stream().map(Path::from).toList();
+                    // A node that is an end of every failed path has lost its own cable or port.
+                    final List<Integer> common = ends.stream()
+                            .filter(node -> 2 * Collections.frequency(ends, node) == ends.size())
+                            .distinct()
+                            .toList();
+                    clauses.add(link
+                            + (common.size() == 1
+                                    ? " of " + names.of(common) + " was down"
+                                    : " was down between " + names.of(ends)));
+                });
+        return clauses.isEmpty() ? Optional.empty() : Optional.of(HostNames.and(clauses));
     }
 
     /** Returns text such as {@code " on beta"} if service is known to have stopped only on {@link #lagging} members. */

@@ -268,7 +268,9 @@ public final class Timeline {
                 details.addAll(Outage.symptoms(reports, then));
                 final List<String> faults = Outage.ownFaults(reports, then);
                 yield (faults.isEmpty()
-                                ? Outage.lagClause(reports, then).orElse("the token was late on " + who)
+                                ? Outage.lagClause(reports, then)
+                                        .or(() -> Outage.linkClause(reports, then))
+                                        .orElse("the token was late on " + who)
                                 : HostNames.and(faults))
                         + "; members and quorum did not change; service stopped for "
                         + Observation.duration(first.stoppedMs()) + Outage.onLagging(reports, then);

@@ -183,6 +183,24 @@ final class TimelineTest {
     }
 
     @Test
+    void shouldNameLinkThatBothEndsFoundDownInAStall() {
+        final String deadSwitch = "stall; at 12000; ring 1.8; stopped 2000; down-links link 0 to node";
+        final String cable = "stall; at 22000; ring 1.8; stopped 2000; down-links link 1 to node";
+        record(
+                1,
+                deadSwitch + "s 2 3",
+                cable + " 3",
+                "stall; at 32000; ring 1.8; stopped 2000; down-links link 0 to node 2");
+        record(2, deadSwitch + "s 1 3", cable + " 3");
+        record(3, deadSwitch + "s 1 2", cable + "s 1 2");
+        final String effect = "; members and quorum did not change; service stopped for 2.0 s.";
+        assertEvents(
+                "10 link 0 was down between alpha, beta and gamma" + effect,
+                "20 link 1 of gamma was down" + effect,
+                "30 the token was late on alpha" + effect);
+    }
+
+    @Test
     void shouldNameMemberThatReceivedNoMessages() {
         record(
                 1,
