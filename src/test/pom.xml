@@ -15,6 +15,8 @@
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-native-bindings</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <!-- Not in the scope "test", because bench/ runs the kit. -->
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.jfree</groupId><artifactId>jfreechart</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
@@ -92,4 +94,21 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- JUnit cannot scale the @Timeout of a test, which would end it before a lengthened wait has. -->
+      <id>timeout-factor</id>
+      <activation><property><name>env.GATUN_TIMEOUT_FACTOR</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables><junit.jupiter.execution.timeout.mode>disabled</junit.jupiter.execution.timeout.mode></systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -11,6 +11,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.CPrograms;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.JavaPrograms;
@@ -24,7 +25,6 @@ final class ApiProcess implements AutoCloseable {
         JAVA
     }
 
-    private static final long TIMEOUT_S = 40;
     private static final String END = ".";
     private static final String EXITED = "the driver has ended";
     private static final AtomicInteger NEXT = new AtomicInteger();
@@ -127,7 +127,7 @@ final class ApiProcess implements AutoCloseable {
         final List<String> all = new ArrayList<>();
         while (true) {
             try {
-                final String line = lines.poll(TIMEOUT_S, TimeUnit.SECONDS);
+                final String line = lines.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 if (last.equals(line)) {
                     return all;
                 }
@@ -145,7 +145,7 @@ final class ApiProcess implements AutoCloseable {
 
     private int awaitExit() {
         try {
-            if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
+            if (!process.waitFor(Await.TIMEOUT)) {
                 throw new AssertionError("did not exit: " + process);
             }
             return process.exitValue();

@@ -1,6 +1,5 @@
 package org.gatun.test.api;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -23,7 +22,6 @@ import org.gatun.test.engines.EngineUnderTest;
 
 /** A ring of one C and one Gatun engine, with drivers for both client libraries on its nodes. Not thread-safe. */
 final class ApiRing implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Pattern RING = Pattern.compile("( ring=\\d+)\\.[1-9]\\d*");
     private static final Pattern PID = Pattern.compile("\\{(\\w+)}");
     private static final Pattern CODE = Pattern.compile("^(\\d+)(?= |$)");
@@ -89,7 +87,6 @@ final class ApiRing implements AutoCloseable {
         for (final EngineUnderTest engine : cluster.engines()) {
             Await.until(
                     "no group",
-                    TIMEOUT,
                     () -> Optional.of(new CorosyncTools(engine).groups())
                             .filter(groups -> groups.chars().anyMatch(Character::isDigit)),
                     cluster::diagnosis);
@@ -125,7 +122,6 @@ final class ApiRing implements AutoCloseable {
         final List<String> response = new ArrayList<>();
         Await.until(
                 command + " ~ " + step.until(),
-                TIMEOUT,
                 () -> {
                     process.send(command);
                     response.clear();
@@ -166,7 +162,7 @@ final class ApiRing implements AutoCloseable {
         switch (words[0]) {
             case "ring" ->
                 cluster.awaitRing(
-                        Arrays.stream(words).skip(1).map(Integer::valueOf).toList(), Cluster.FORMATION);
+                        Arrays.stream(words).skip(1).map(Integer::valueOf).toList());
             case "part" -> cluster.network().partition(List.of(List.of(1), List.of(2)));
             case "heal" -> cluster.network().heal();
             case "kill" -> {
@@ -181,7 +177,6 @@ final class ApiRing implements AutoCloseable {
                 final EngineUnderTest engine = cluster.engine(Integer.parseInt(words[1]));
                 Await.until(
                         action,
-                        TIMEOUT,
                         () -> engine.isRunning() ? Optional.of("runs: " + engine) : Optional.empty(),
                         cluster::diagnosis);
                 if (engine.exitStatus() != (words.length > 2 ? Integer.parseInt(words[2]) : 0)) {

@@ -2,7 +2,6 @@ package org.gatun.test.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SafeDeliveryTest {
-    private static final Duration STEP = Duration.ofSeconds(20);
     /** An MTU that lets tokens and membership messages pass, but not the test message. */
     private static final int MTU = 700;
     /** Number of retransmissions to wait for. Each takes a few token rotations. */
@@ -63,7 +61,6 @@ class SafeDeliveryTest {
     private static void awaitRetransmits(final Cluster cluster, final long before) {
         Await.until(
                 "node 3 requests a retransmission",
-                STEP,
                 () -> retransmitCount(cluster) - before < MIN_RETRANSMITS ? Optional.of("not yet") : Optional.empty(),
                 cluster::diagnosis);
     }
@@ -102,7 +99,7 @@ class SafeDeliveryTest {
                 call(one, "cpg_wait a 1");
                 call(two, "cpg_wait a 1");
             }
-            cluster.awaitRing(List.of(1, 2, 3), STEP);
+            cluster.awaitRing(List.of(1, 2, 3));
         }
     }
 
@@ -126,11 +123,7 @@ class SafeDeliveryTest {
                     awaitRetransmits(cluster, before);
                     assertEquals(List.of(), lengths);
                     cluster.network().heal();
-                    Await.until(
-                            "the message",
-                            STEP,
-                            () -> lengths.isEmpty() ? Optional.of("not yet") : Optional.empty(),
-                            cluster::diagnosis);
+                    Await.untilTrue("the message", () -> !lengths.isEmpty(), cluster::diagnosis);
                 }
                 return host;
             });

@@ -40,7 +40,6 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
     private static final int SHARED_MEMORY_KIB = 96 * 1024;
     private static final int STATE_KIB = 64;
     private static final String SMALL_HEAP = "-Xms20m -Xmx20m -Xmn12m";
-    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(40);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
     private static final int LAST_MESSAGES = 50;
     /** The message that C corosync logs when it exits because it cannot store the ring id. */
@@ -332,7 +331,6 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
     synchronized void settle() {
         Await.until(
                 "one ring of all nodes",
-                Cluster.FORMATION,
                 () -> {
                     check();
                     Set.copyOf(down).forEach(this::start);
@@ -341,7 +339,6 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
                 cluster::diagnosis);
         Await.until(
                 "an observer on every node, and no message in flight",
-                SETTLE_TIMEOUT,
                 () -> {
                     check();
                     replaceEnded();
@@ -350,13 +347,12 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
                 cluster::diagnosis);
         // A new view makes all observers count messages from the same point.
         observe(plan.mix().size());
-        Await.until("one more observer", SETTLE_TIMEOUT, () -> problem(0), cluster::diagnosis);
+        Await.until("one more observer", () -> problem(0), cluster::diagnosis);
         live().forEach(observer -> observer.command("load 0 12 12"));
-        Await.until("no message in flight", SETTLE_TIMEOUT, () -> problem(0), cluster::diagnosis);
+        Await.until("no message in flight", () -> problem(0), cluster::diagnosis);
         live().forEach(observer -> observer.command("send 1 " + LAST_MESSAGES + ":12:" + plan.largest()));
         Await.until(
                 "the last messages everywhere",
-                SETTLE_TIMEOUT,
                 () -> problem((long) LAST_MESSAGES * live().size()),
                 cluster::diagnosis);
         check();

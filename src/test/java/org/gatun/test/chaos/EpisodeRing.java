@@ -1,6 +1,7 @@
 package org.gatun.test.chaos;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -8,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.gatun.test.chaos.ComparePlan.Episode;
 import org.gatun.test.chaos.EpisodeHistory.View;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
@@ -185,15 +186,13 @@ final class EpisodeRing implements FaultRunner.Ring {
 
     /** Returns false if the time ran out or an engine exited. */
     private boolean await(final long timeoutMs, final BooleanSupplier condition) {
-        final long sinceMs = RingProbe.nowMs();
-        while (!condition.getAsBoolean()) {
-            if (RingProbe.nowMs() - sinceMs > timeoutMs
-                    || !cluster.engines().stream().allMatch(EngineUnderTest::isRunning)) {
-                return false;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
-        }
-        return true;
+        final boolean[] holds = {false};
+        Await.holdsWithin(
+                Duration.ofMillis(timeoutMs),
+                Duration.ofMillis(POLL_MS),
+                () -> (holds[0] = condition.getAsBoolean())
+                        || !cluster.engines().stream().allMatch(EngineUnderTest::isRunning));
+        return holds[0];
     }
 
     /**

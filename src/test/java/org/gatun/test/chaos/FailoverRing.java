@@ -147,13 +147,13 @@ final class FailoverRing implements AutoCloseable {
         // A starting JVM takes CPUs from the other engines, and their longest token gap cannot be cleared.
         cluster.network().partition(MIX.nodeIds().stream().map(List::of).toList());
         cluster.engines().forEach(EngineUnderTest::start);
-        MIX.nodeIds().forEach(node -> cluster.awaitRing(List.of(node), Cluster.FORMATION));
+        MIX.nodeIds().forEach(node -> cluster.awaitRing(List.of(node)));
         cluster.network().partition(List.of(MIX.nodeIds()));
-        cluster.awaitRing(MIX.nodeIds(), Cluster.FORMATION);
+        cluster.awaitRing(MIX.nodeIds());
         probes.forEach(RingProbe::start);
         MIX.nodeIds().forEach(node -> clients.add(cluster.record(node, "load")));
         awaitDeliveries(probes);
-        cluster.awaitRing(MIX.nodeIds(), Cluster.FORMATION);
+        cluster.awaitRing(MIX.nodeIds());
         report.accept("at startup: longest duty cycles %s us, token gaps %s ms"
                 .formatted(statistic(MAX_CYCLE), statistic("longest_token_gap_ms")));
         cluster.engines()
@@ -248,7 +248,7 @@ final class FailoverRing implements AutoCloseable {
         final long deathMs = RingProbe.nowMs();
         survivors.forEach(node -> cluster.network().setFaults(MIX.size(), node, link -> link.withCut(true)));
         cluster.engine(MIX.size()).kill();
-        cluster.awaitRing(survivors, Cluster.FORMATION);
+        cluster.awaitRing(survivors);
         awaitDeliveries(remaining);
         final EpisodeHistory history = EpisodeHistory.of(remaining, deathMs, true);
         final List<View> views = history.views();
@@ -264,7 +264,6 @@ final class FailoverRing implements AutoCloseable {
         final long nowMs = RingProbe.nowMs();
         Await.until(
                 "each probe receives a message",
-                Cluster.FORMATION,
                 () -> senders.stream().allMatch(probe -> probe.hasDeliveredSince(nowMs))
                         ? Optional.empty()
                         : Optional.of("a probe is still waiting"),

@@ -1,6 +1,7 @@
 package org.gatun.test.chaos;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import org.gatun.test.chaos.PacemakerComparison.Harm;
 import org.gatun.test.chaos.PacemakerComparison.Outcome;
 import org.gatun.test.chaos.PacemakerPlan.Quorum;
 import org.gatun.test.engines.AuxiliaryDaemon;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
@@ -290,13 +292,7 @@ final class PacemakerRing implements FaultRunner.Ring {
     }
 
     private static boolean await(final BooleanSupplier condition) {
-        final long sinceMs = RingProbe.nowMs();
-        while (!condition.getAsBoolean()) {
-            if (FaultRunner.sleepUntil(RingProbe.nowMs() + POLL_MS) - sinceMs > TIMEOUT_MS) {
-                return false;
-            }
-        }
-        return true;
+        return Await.holdsWithin(Duration.ofMillis(TIMEOUT_MS), Duration.ofMillis(POLL_MS), condition::getAsBoolean);
     }
 
     @Override

@@ -57,7 +57,6 @@ final class SharedKeyFile {
         }
         Await.until(
                 "all nodes use the key " + fingerprint,
-                Cluster.FORMATION,
                 () -> {
                     final List<Integer> stale = cluster.engines().stream()
                             .filter(engine -> !engine.run("corosync-cmapctl", "-m", "stats", "stats.engine.key_f")

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +20,6 @@ import org.gatun.test.engines.JavaPrograms;
  * thread-safe.
  */
 final class StatusChecker implements AutoCloseable {
-    /** A link that has lost pings counts as degraded until a series of them has been answered. */
-    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(40);
 
     private record Line(EngineUnderTest engine, long startMs, long endMs, String text) {
         boolean isOk() {
@@ -60,11 +57,11 @@ final class StatusChecker implements AutoCloseable {
 
     /** Waits until every node has said {@code OK} after this call. */
     void awaitOk() {
+        // A link that has lost pings counts as degraded until a series of them has been answered.
         final long sinceMs = RingProbe.nowMs();
         for (final EngineUnderTest engine : cluster.engines()) {
             Await.until(
                     "the status OK",
-                    RECOVERY_TIMEOUT,
                     () -> lines(engine).anyMatch(line -> line.isOk() && line.startMs() >= sinceMs)
                             ? Optional.empty()
                             : Optional.of("see " + output(engine)),

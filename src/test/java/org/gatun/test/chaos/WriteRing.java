@@ -58,7 +58,7 @@ final class WriteRing implements FaultRunner.Ring, AutoCloseable {
         } else {
             device.startArbiter(cluster, DEVICE_TIMEOUT_MS);
             engines.forEach(EngineUnderTest::start);
-            cluster.awaitRing(engines.stream().map(EngineUnderTest::nodeId).toList(), Cluster.FORMATION);
+            cluster.awaitRing(engines.stream().map(EngineUnderTest::nodeId).toList());
             engines.forEach(engine -> deviceClients.add(NetDevice.startClient(engine)));
         }
         engines.forEach(engine -> writers.add(new QuorumWriterProcess(engine, WRITES_PER_SECOND, cluster::diagnosis)));

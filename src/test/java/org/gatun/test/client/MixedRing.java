@@ -1,13 +1,12 @@
 package org.gatun.test.client;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntBinaryOperator;
 import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineKind;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class MixedRing {
     static final IpcEndpoint ENDPOINT = IpcEndpoint.abstractNames();
-    private static final long TIMEOUT_S = 20;
     private static final int STEP_MS = 20;
 
     private Cluster cluster;
@@ -71,12 +69,7 @@ abstract class MixedRing {
 
     /** Dispatches until the condition holds. */
     static void await(final String what, final IntBinaryOperator dispatch, final BooleanSupplier condition) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
-        while (!condition.getAsBoolean()) {
-            final int rc = dispatch.applyAsInt(Integer.MAX_VALUE, STEP_MS);
-            if (rc < 0 || System.nanoTime() - deadline > 0) {
-                fail("not in time: " + what + ", dispatch=" + rc);
-            }
-        }
+        Await.dispatchingUntil(
+                what, () -> dispatch.applyAsInt(Integer.MAX_VALUE, STEP_MS), condition::getAsBoolean, () -> "");
     }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,6 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CsException;
 import org.gatun.test.engines.Await;
-import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CommandRunner;
@@ -36,7 +34,6 @@ class SamTest extends MixedRing {
     private static final int LONG_MS = 2000;
 
     private static final int SHORT_MS = 500;
-    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
 
     private SupervisedProgram run(final EngineKind engine, final int intervalMs, final int policy) {
         return new SupervisedProgram(cluster().engine(node(engine)), intervalMs, policy);
@@ -55,7 +52,6 @@ class SamTest extends MixedRing {
         final String[] lastUpdated = new String[1];
         Await.until(
                 "keys " + expected,
-                WAIT_TIMEOUT,
                 () -> {
                     try {
                         final Map<String, String> keys = program.keys(cmap);
@@ -121,7 +117,7 @@ class SamTest extends MixedRing {
             assertEquals(137, program.awaitExit());
         }
         cluster().engine(other).start();
-        cluster().awaitRing(List.of(1, 2), Cluster.FORMATION);
+        cluster().awaitRing(List.of(1, 2));
     }
 
     @ParameterizedTest
@@ -132,7 +128,7 @@ class SamTest extends MixedRing {
         final EngineUnderTest other = cluster().engine(3 - node(kind));
         final int policy = RESTART | QUORUM | CMAP;
         other.kill();
-        cluster().awaitRing(List.of(node(kind)), Cluster.FORMATION);
+        cluster().awaitRing(List.of(node(kind)));
         try (Cmap cmap = cmap(kind);
                 SupervisedProgram killed = run(kind, SHORT_MS, policy);
                 SupervisedProgram terminated = run(kind, SHORT_MS, policy);
@@ -155,7 +151,7 @@ class SamTest extends MixedRing {
         }
         engine.start();
         other.start();
-        cluster().awaitRing(List.of(1, 2), Cluster.FORMATION);
+        cluster().awaitRing(List.of(1, 2));
     }
 
     @ParameterizedTest
@@ -246,7 +242,7 @@ class SamTest extends MixedRing {
             program.send("start");
             program.expect("start 2");
             engine.start();
-            cluster().awaitRing(List.of(1, 2), Cluster.FORMATION);
+            cluster().awaitRing(List.of(1, 2));
             program.send("exit 6");
             assertEquals(6, program.awaitExit());
         }
@@ -255,7 +251,7 @@ class SamTest extends MixedRing {
             program.call("start");
             engine.kill();
             engine.start();
-            cluster().awaitRing(List.of(1, 2), Cluster.FORMATION);
+            cluster().awaitRing(List.of(1, 2));
             program.send("exit 6");
             program.expect("registered 1 instance=2");
             try (Cmap cmap = cmap(kind)) {

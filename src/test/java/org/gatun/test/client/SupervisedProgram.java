@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.gatun.client.Cmap;
 import org.gatun.client.CsException;
 import org.gatun.ipc.message.SamMessages;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.JavaPrograms;
 import org.gatun.test.hosts.CheckoutPaths;
@@ -29,7 +30,6 @@ import org.gatun.test.hosts.CommandRunner;
  * thread-safe.
  */
 final class SupervisedProgram implements AutoCloseable {
-    private static final long TIMEOUT_S = 20;
     private static final String END = "the end";
 
     private final Process process;
@@ -93,7 +93,7 @@ final class SupervisedProgram implements AutoCloseable {
     /** Waits for the next output line and asserts that it equals the given one. */
     void expect(final String report) {
         try {
-            assertEquals(report, reports.poll(TIMEOUT_S, TimeUnit.SECONDS));
+            assertEquals(report, reports.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         } catch (final InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -109,7 +109,7 @@ final class SupervisedProgram implements AutoCloseable {
     int awaitExit() {
         expect(END);
         try {
-            if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
+            if (!process.waitFor(Await.TIMEOUT)) {
                 throw new AssertionError("did not exit: " + process);
             }
             return process.exitValue();

@@ -31,6 +31,7 @@ import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.JavaProgram;
 import org.gatun.test.engines.JavaPrograms;
+import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,7 +56,7 @@ class FrozenUpgradeTest {
     /** The number of writes of each kind that each running node completes before and after each switch. */
     private static final int WRITES_PER_STEP = 10;
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = TimeoutFactor.scale(Duration.ofMinutes(3));
 
     @TempDir
     Path directories;
@@ -116,7 +117,7 @@ class FrozenUpgradeTest {
 
         engine.setImage(build.image());
         engine.start();
-        cluster.awaitRing(ALL, Cluster.FORMATION);
+        cluster.awaitRing(ALL);
         group.join(List.of(node));
         beginSection(node, "with-" + node + "-" + build.name(), others);
         startClients(node, build);

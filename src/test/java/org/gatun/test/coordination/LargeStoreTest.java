@@ -18,6 +18,7 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.JavaProgram;
 import org.gatun.test.engines.JavaPrograms;
+import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class LargeStoreTest {
     private static final long BYTES = (long) LargeStoreProgram.KEYS * LargeStoreProgram.VALUE_BYTES;
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = TimeoutFactor.scale(Duration.ofMinutes(3));
 
     private final List<JavaProgram> programs = new ArrayList<>();
     private Cluster cluster;

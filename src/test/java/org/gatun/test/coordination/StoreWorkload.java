@@ -14,12 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
@@ -31,6 +31,8 @@ import org.gatun.coordination.StoreWatch;
 import org.gatun.coordination.Write;
 import org.gatun.ipc.api.CsError;
 import org.gatun.test.coordination.Call.Kind;
+import org.gatun.test.engines.Await;
+import org.gatun.test.hosts.TimeoutFactor;
 
 /**
  * A client that writes, reads and watches a store, and competes for its locks. It records a {@link History} without
@@ -39,7 +41,7 @@ import org.gatun.test.coordination.Call.Kind;
  */
 final class StoreWorkload {
     static final String STORE = "history";
-    static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
+    static final Duration COMMAND_TIMEOUT = TimeoutFactor.scale(Duration.ofMinutes(2));
 
     private static final String TURN = "turn";
     private static final String LEADER = "leader";
@@ -146,13 +148,8 @@ final class StoreWorkload {
         return events.tryAcquire(count, COMMAND_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private static boolean await(final BooleanSupplier condition) throws InterruptedException {
-        for (final long startNs = System.nanoTime(); !condition.getAsBoolean(); Thread.sleep(2)) {
-            if (System.nanoTime() - startNs > COMMAND_TIMEOUT.toNanos()) {
-                return false;
-            }
-        }
-        return true;
+    private static boolean await(final Callable<Boolean> condition) {
+        return Await.holdsWithin(COMMAND_TIMEOUT, Duration.ofMillis(2), condition);
     }
 
     /** Returns whether a lock is still held after a round trip to the store. */

@@ -168,7 +168,7 @@ class CpgTest {
             assertEquals("[1] -[2:NODE_DOWN] +[]", one.changes.get(2));
             assertEquals(List.of("1.n [1, 2]", "1.n [1]"), one.rings);
             cluster.engine(2).start();
-            cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
+            cluster.awaitRing(List.of(1, 2));
             one.await("node back", () -> one.rings.size() >= 3);
             assertEquals("1.n [1, 2]", one.rings.getLast());
             assertEquals(3, one.changes.size());

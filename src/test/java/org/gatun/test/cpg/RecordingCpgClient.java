@@ -4,10 +4,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.gatun.client.Cpg;
@@ -16,11 +16,11 @@ import org.gatun.client.CpgMember;
 import org.gatun.client.CpgReason;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.test.engines.Await;
 import org.gatun.test.hosts.HostThread;
 
 /** A CPG client on one host that records its callbacks as text. Not thread-safe. */
 final class RecordingCpgClient implements CpgListener, AutoCloseable {
-    private static final long TIMEOUT_S = 20;
 
     final List<String> messages = new ArrayList<>();
     final List<String> changes = new ArrayList<>();
@@ -73,23 +73,15 @@ final class RecordingCpgClient implements CpgListener, AutoCloseable {
 
     /** Dispatches until the condition holds. */
     void await(final String what, final BooleanSupplier condition) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
-        while (!condition.getAsBoolean()) {
-            final int rc = cpg.dispatch(Integer.MAX_VALUE, 20);
-            if (rc < 0 || System.nanoTime() - deadline > 0) {
-                throw new AssertionError("not in time: " + what + ", dispatch=" + rc + "\n" + this);
-            }
-        }
+        Await.dispatchingUntil(
+                what, () -> cpg.dispatch(Integer.MAX_VALUE, 20), condition::getAsBoolean, this::toString);
     }
 
     /** Dispatches until the connection is lost. Returns the result of the last dispatch. */
     int awaitLoss() {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
-        int rc = 0;
-        while (rc >= 0 && System.nanoTime() - deadline < 0) {
-            rc = cpg.dispatch(Integer.MAX_VALUE, 100);
-        }
-        return rc;
+        final int[] rc = {0};
+        Await.holdsWithin(Await.TIMEOUT, Duration.ZERO, () -> (rc[0] = cpg.dispatch(Integer.MAX_VALUE, 100)) < 0);
+        return rc[0];
     }
 
     /** Formats a short message as text, and a long one as length and hash code. */

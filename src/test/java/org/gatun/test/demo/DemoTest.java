@@ -7,13 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import org.gatun.test.engines.Await;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Test;
 
 class DemoTest {
-    private static final int TIMEOUT_S = 120;
 
     @Test
     void shouldCompleteSuccessfullyWithoutSetup() throws IOException, InterruptedException {
@@ -31,7 +30,8 @@ class DemoTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertTrue(demo.waitFor(TIMEOUT_S, TimeUnit.SECONDS), "the demo did not exit: " + Files.readString(output));
+            assertTrue(
+                    demo.waitFor(Await.TIMEOUT.multipliedBy(2)), "the demo did not exit: " + Files.readString(output));
         } finally {
             demo.destroy();
         }

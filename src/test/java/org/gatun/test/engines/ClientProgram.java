@@ -17,8 +17,8 @@ import org.gatun.test.hosts.CommandRunner;
  * collects the reports. Not thread-safe.
  */
 public abstract class ClientProgram implements AutoCloseable {
-    /** Time within which a process exits after closing its standard input. */
-    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
+    /** How long the last reports of a process that has exited are waited for. */
+    private static final Duration LAST_REPORTS_WAIT = Duration.ofSeconds(5);
 
     private final EngineUnderTest engine;
     private final Process process;
@@ -99,7 +99,7 @@ public abstract class ClientProgram implements AutoCloseable {
         try {
             write(line);
         } catch (final IOException e) {
-            awaitExit(EXIT_TIMEOUT);
+            awaitExit();
         }
     }
 
@@ -110,6 +110,11 @@ public abstract class ClientProgram implements AutoCloseable {
     }
 
     /** Waits for the first report that begins with {@code prefix}, and returns it. */
+    public final String await(final String prefix) {
+        return await(prefix, Await.TIMEOUT);
+    }
+
+    /** Like {@link #await(String)}, with another timeout. */
     public final String await(final String prefix, final Duration timeout) {
         awaitReports(prefix, 1, timeout);
         return reports(prefix).getFirst();
@@ -131,10 +136,9 @@ public abstract class ClientProgram implements AutoCloseable {
      *
      * @return true if the reports arrived
      */
-    final boolean awaitReportsOrExit(final String prefix, final int count, final Duration timeout) {
+    final boolean awaitReportsOrExit(final String prefix, final int count) {
         Await.until(
                 this + " reports \"" + prefix + "\" or ends",
-                timeout,
                 () -> reports(prefix).size() < count && process.isAlive()
                         ? Optional.of("last reports:\n" + lastReports())
                         : Optional.empty(),
@@ -149,6 +153,11 @@ public abstract class ClientProgram implements AutoCloseable {
     }
 
     /** Waits for the process to exit on its own, as it does when its engine stops, and for its last reports. */
+    public final void awaitExit() {
+        awaitExit(Await.TIMEOUT);
+    }
+
+    /** Like {@link #awaitExit()}, with another timeout. */
     public final void awaitExit(final Duration timeout) {
         Await.until(
                 this + " ends",
@@ -157,7 +166,7 @@ public abstract class ClientProgram implements AutoCloseable {
                 diagnosis);
         try {
             // A child that outlives the process can keep the pipe open.
-            reader.join(EXIT_TIMEOUT);
+            reader.join(LAST_REPORTS_WAIT);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,6 +1,5 @@
 package org.gatun.test.engines;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,6 @@ public final class ClientSwarm extends ClientProgram {
     private static final List<String> LOW_PRIORITY = List.of("nice", "-n", "10");
     private static final List<String> LOWEST_PRIORITY = List.of("nice", "-n", "19");
     private static final Pattern PROBE_REPORT = Pattern.compile("witness rounds=\\d+ max_us=(\\d+)");
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private ClientSwarm(final EngineUnderTest engine, final List<String> command, final Supplier<String> diagnosis) {
         super(engine, command, diagnosis);
@@ -77,7 +75,6 @@ public final class ClientSwarm extends ClientProgram {
         command("tell");
         Await.until(
                 "a response from " + this,
-                TIMEOUT,
                 () -> reports("witness").size() > before ? Optional.empty() : Optional.of(lastReports()),
                 () -> "");
         final Matcher report = PROBE_REPORT.matcher(reports("witness").getLast());

@@ -27,8 +27,8 @@ import org.gatun.test.hosts.TestPrerequisite;
  * {@link #close} tears everything down. Not thread-safe.
  */
 public final class Cluster implements AutoCloseable {
-    /** Maximum time for a ring to form on a loaded machine, including JVM startup. */
-    public static final Duration FORMATION = Duration.ofSeconds(40);
+    /** The timeout for a ring to form, including JVM startup. */
+    public static final Duration FORMATION = Await.TIMEOUT;
 
     private static final int STARTS_MAX = 4;
     private static final AtomicInteger NEXT = new AtomicInteger();
@@ -98,7 +98,7 @@ public final class Cluster implements AutoCloseable {
         for (int started = 1; ; started++) {
             engines.forEach(EngineUnderTest::start);
             try {
-                awaitRing(mix.nodeIds(), FORMATION);
+                awaitRing(mix.nodeIds());
                 return this;
             } catch (final AssertionError e) {
                 final String knownCrashes = knownCrashes();
@@ -158,7 +158,7 @@ public final class Cluster implements AutoCloseable {
     public CpgRecorderProcess record(final int nodeId, final String group) {
         final CpgRecorderProcess recorder = new CpgRecorderProcess(engine(nodeId), group, this::diagnosis);
         recorders.add(recorder);
-        recorder.await("ready ", Duration.ofSeconds(15));
+        recorder.await("ready ");
         return recorder;
     }
 
@@ -168,6 +168,11 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Waits until each of these nodes reports one ring of exactly these nodes. Returns the ring id. */
+    public String awaitRing(final Collection<Integer> nodeIds) {
+        return awaitRing(nodeIds, FORMATION);
+    }
+
+    /** Like {@link #awaitRing(Collection)}, with another timeout. */
     public String awaitRing(final Collection<Integer> nodeIds, final Duration timeout) {
         final Set<Integer> expected = new TreeSet<>(nodeIds);
         final List<String> rings = new ArrayList<>();
@@ -203,6 +208,14 @@ public final class Cluster implements AutoCloseable {
             rings.add(status.get().ringId());
         }
         return rings.stream().distinct().count() == 1 ? Optional.empty() : Optional.of("ring ids " + rings);
+    }
+
+    /** Waits until an engine has logged a line that contains the text, in any of its runs. */
+    public void awaitLog(final EngineUnderTest engine, final String text) {
+        Await.untilTrue(
+                engine + " logs: " + text,
+                () -> engine.log().stream().anyMatch(line -> line.contains(text)),
+                this::diagnosis);
     }
 
     /** Returns the last log lines of all nodes and the last reports of all recorders. */

@@ -1,7 +1,6 @@
 package org.gatun.test.engines;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -13,7 +12,6 @@ import java.util.regex.Pattern;
  * file for {@link org.gatun.sim.evs.ObservedTrace}. The C file documents its commands and reports.
  */
 public final class CpgObserverProcess extends ClientProgram {
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern STATUS =
             Pattern.compile("status members=(\\d+) tail=(\\d+) hash=(\\S+) waiting=(\\d+)");
 
@@ -48,11 +46,11 @@ public final class CpgObserverProcess extends ClientProgram {
                 .findFirst();
     }
 
-    /** Queries the observer's state, with a timeout of ten seconds. Returns empty if it has exited. */
+    /** Queries the observer's state. Returns empty if it has exited. */
     public Optional<Status> status() {
         final int before = reports("status ").size();
         offer("status");
-        if (!awaitReportsOrExit("status ", before + 1, RESPONSE_TIMEOUT)) {
+        if (!awaitReportsOrExit("status ", before + 1)) {
             return Optional.empty();
         }
         final Matcher status = STATUS.matcher(reports("status ").getLast());
@@ -70,7 +68,7 @@ public final class CpgObserverProcess extends ClientProgram {
     /** Makes the observer mark its trace as complete and stop all activity. */
     public void settle() {
         command("settle");
-        await("settled", RESPONSE_TIMEOUT);
+        await("settled");
     }
 
     @Override

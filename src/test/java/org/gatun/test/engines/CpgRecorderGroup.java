@@ -15,7 +15,6 @@ import java.util.TreeMap;
  * point. Not thread-safe.
  */
 public final class CpgRecorderGroup implements AutoCloseable {
-    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(30);
 
     private final Cluster cluster;
     private final String group;
@@ -47,7 +46,7 @@ public final class CpgRecorderGroup implements AutoCloseable {
     /** Removes the recorder of a node whose engine has stopped, after waiting for it to exit. */
     public void removeExited(final int nodeId) {
         final CpgRecorderProcess gone = recorders.remove(nodeId);
-        gone.awaitExit(REPORT_TIMEOUT);
+        gone.awaitExit();
         gone.close();
     }
 
@@ -56,7 +55,6 @@ public final class CpgRecorderGroup implements AutoCloseable {
         final List<Integer> expected = nodeIds.stream().sorted().toList();
         Await.until(
                 "group members " + expected + " on each of them",
-                REPORT_TIMEOUT,
                 () -> {
                     for (final int id : expected) {
                         final List<String> changes = recorder(id).reports("conf ");
@@ -80,7 +78,7 @@ public final class CpgRecorderGroup implements AutoCloseable {
     /** Makes one node send a marker that starts the next section, and waits until the given nodes have delivered it. */
     public void mark(final int senderId, final String next, final Collection<Integer> nodeIds) {
         recorder(senderId).command("mark " + next);
-        nodeIds.forEach(id -> recorder(id).await("section " + next, REPORT_TIMEOUT));
+        nodeIds.forEach(id -> recorder(id).await("section " + next));
     }
 
     /** Calls {@link #mark(int, String, Collection)} with the lowest node as the sender, and waits for all nodes. */
@@ -94,6 +92,11 @@ public final class CpgRecorderGroup implements AutoCloseable {
     }
 
     /** Waits until each of these nodes has sent at least {@code loads} batches in total. */
+    public void awaitSent(final Collection<Integer> nodeIds, final int loads) {
+        awaitSent(nodeIds, loads, Await.TIMEOUT);
+    }
+
+    /** Like {@link #awaitSent(Collection, int)}, with another timeout for each node. */
     public void awaitSent(final Collection<Integer> nodeIds, final int loads, final Duration timeout) {
         for (final int id : nodeIds) {
             final CpgRecorderProcess recorder = recorder(id);
@@ -121,13 +124,18 @@ public final class CpgRecorderGroup implements AutoCloseable {
     }
 
     /** Waits for the report requested by {@link #watch}. */
+    public void awaitDelivered(final int nodeId, final String section, final int count) {
+        awaitDelivered(nodeId, section, count, Await.TIMEOUT);
+    }
+
+    /** Like {@link #awaitDelivered(int, String, int)}, with another timeout. */
     public void awaitDelivered(final int nodeId, final String section, final int count, final Duration timeout) {
         recorder(nodeId).await("reached " + section + " n=" + count, timeout);
     }
 
     /** Waits for and returns a node's summary of a section: message count, bytes, hash and senders. */
     public String end(final int nodeId, final String section) {
-        return recorder(nodeId).await("end " + section + " ", REPORT_TIMEOUT);
+        return recorder(nodeId).await("end " + section + " ");
     }
 
     /**

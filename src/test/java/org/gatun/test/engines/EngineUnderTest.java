@@ -16,6 +16,7 @@ import org.gatun.engine.runtime.logging.LogCatalogEntry;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Host;
+import org.gatun.test.hosts.TimeoutFactor;
 
 /**
  * The corosync or Gatun daemon on one host of a test cluster. It runs in its own mount namespace with an empty /run, so
@@ -23,7 +24,7 @@ import org.gatun.test.hosts.Host;
  */
 public abstract class EngineUnderTest {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TOOL_TIMEOUT = TimeoutFactor.scale(Duration.ofSeconds(10));
     private static final String JVM_OPTIONS = "GATUN_JAVA_OPTIONS";
 
     private final EngineKind kind;
@@ -175,7 +176,7 @@ public abstract class EngineUnderTest {
     /** Sends SIGTERM and waits for the daemon to leave its ring and exit. On timeout, kills it and throws. */
     public final void stop() {
         process.destroy();
-        if (!awaitExit(STOP_TIMEOUT)) {
+        if (!awaitExit(Await.TIMEOUT)) {
             kill();
             throw new IllegalStateException("engine did not exit on SIGTERM: " + this + "\n" + lastLogLines(40));
         }
@@ -184,7 +185,7 @@ public abstract class EngineUnderTest {
     /** Sends SIGKILL and waits for the exit. Removes leftover shared memory, also if the engine had already exited. */
     public final void kill() {
         process.destroyForcibly();
-        if (!awaitExit(STOP_TIMEOUT)) {
+        if (!awaitExit(Await.TIMEOUT)) {
             throw new IllegalStateException("engine did not exit on SIGKILL: " + this);
         }
         removeSharedMemory(pid());
@@ -300,17 +301,18 @@ public abstract class EngineUnderTest {
         return String.join("\n", lines.subList(Math.max(0, lines.size() - count), lines.size()));
     }
 
-    /** Runs a tool against this engine. After ten seconds it is stopped, with exit status 124. */
+    /** Runs a tool against this engine. After {@link #TOOL_TIMEOUT} it is stopped, with exit status 124. */
     public final CommandRunner.Result run(final String... command) {
         return CommandRunner.run(onHost(asTool(command)), "");
     }
 
     /**
-     * Wraps a tool so that it is stopped after ten seconds. It runs in a separate session, as it would from an
+     * Wraps a tool so that it is stopped after a timeout. It runs in a separate session, as it would from an
      * administrator's shell. In the session of the tests, it would share one engine's CPU time with all load clients.
      */
     static List<String> asTool(final String... command) {
-        final List<String> all = new ArrayList<>(List.of("setsid", "timeout", "-k", "1", "10"));
+        final List<String> all =
+                new ArrayList<>(List.of("setsid", "timeout", "-k", "1", TOOL_TIMEOUT.toSeconds() + "s"));
         all.addAll(List.of(command));
         return all;
     }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.gatun.natives.abi.LinuxAbi;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineMix;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("interop")
 class UnusualEnvironmentTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /** Shell commands that pollute the environment and then exec the real command. */
     private static final String POLLUTED_ENVIRONMENT = """
         export JAVA_TOOL_OPTIONS=-javaagent:/nonexistent.jar _JAVA_OPTIONS=-Xmx1m JDK_JAVA_OPTIONS=-version CLASSPATH=/nonexistent
@@ -87,7 +87,7 @@ class UnusualEnvironmentTest {
                     () -> engine.lastLogLines(40));
 
             CommandRunner.run("kill", "-INT", pid).orThrow();
-            assertTrue(engine.awaitExit(TIMEOUT), () -> engine.lastLogLines(40));
+            assertTrue(engine.awaitExit(Await.TIMEOUT), () -> engine.lastLogLines(40));
             assertEquals(0, engine.exitStatus(), () -> engine.lastLogLines(40));
         }
     }
@@ -120,7 +120,7 @@ class UnusualEnvironmentTest {
             assertFalse(engine.awaitExit(Duration.ofSeconds(4)), () -> engine.lastLogLines(40));
 
             CommandRunner.run("kill", "-QUIT", pid).orThrow();
-            assertTrue(engine.awaitExit(TIMEOUT), () -> engine.lastLogLines(40));
+            assertTrue(engine.awaitExit(Await.TIMEOUT), () -> engine.lastLogLines(40));
             assertEquals(0, engine.exitStatus(), () -> engine.lastLogLines(40));
             assertTrue(engine.lastLogLines(1).endsWith("exiting normally"), () -> engine.lastLogLines(40));
         }
@@ -148,7 +148,7 @@ class UnusualEnvironmentTest {
             final String line = strace.errorReader().readLine();
             assertTrue(line.contains("attached"), line);
             CommandRunner.run("kill", "-" + signal, pid).orThrow();
-            assertTrue(engine.awaitExit(TIMEOUT), () -> engine.lastLogLines(40));
+            assertTrue(engine.awaitExit(Await.TIMEOUT), () -> engine.lastLogLines(40));
             return engine.exitStatus();
         } finally {
             strace.destroyForcibly().waitFor();

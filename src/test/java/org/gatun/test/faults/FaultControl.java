@@ -12,6 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,16 +20,15 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.gatun.test.engines.Await;
 
 /**
  * The test's end of the control socket to the engine's {@code FaultInjector}. A background thread reads the engine's
  * messages. Not thread-safe.
  */
 final class FaultControl implements AutoCloseable {
-    private static final int RESPONSE_TIMEOUT_S = 20;
 
     private final Path directory;
     private final ServerSocketChannel server;
@@ -68,26 +68,19 @@ final class FaultControl implements AutoCloseable {
      */
     void accept(final List<NativeCallFault> faults, final BooleanSupplier isRunning) {
         triggered.clear();
-        try {
-            SocketChannel accepted = server.accept();
-            for (final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(RESPONSE_TIMEOUT_S);
-                    accepted == null;
-                    accepted = server.accept()) {
-                if (!isRunning.getAsBoolean()) {
-                    return;
-                }
-                if (System.nanoTime() - endNs > 0) {
-                    throw new AssertionError(
-                            "the engine has no injector: the image may be from a different build than the tests");
-                }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-            }
-            engine = accepted;
-            final SocketChannel from = accepted;
-            listener = Thread.ofPlatform().name("faults").daemon().start(() -> listen(from));
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
+        final SocketChannel[] accepted = new SocketChannel[1];
+        if (!Await.holdsWithin(
+                Await.TIMEOUT,
+                Duration.ofMillis(1),
+                () -> (accepted[0] = server.accept()) != null || !isRunning.getAsBoolean())) {
+            throw new AssertionError(
+                    "the engine has no injector: the image may be from a different build than the tests");
         }
+        if (accepted[0] == null) {
+            return;
+        }
+        engine = accepted[0];
+        listener = Thread.ofPlatform().name("faults").daemon().start(() -> listen(accepted[0]));
         arm(faults);
         write("go");
     }
@@ -127,7 +120,7 @@ final class FaultControl implements AutoCloseable {
         responses.clear();
         write(line);
         try {
-            if (responses.poll(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS) == null) {
+            if (responses.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS) == null) {
                 throw new AssertionError("the engine's injector does not respond");
             }
         } catch (final InterruptedException e) {

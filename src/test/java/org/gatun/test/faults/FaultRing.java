@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineMix;
@@ -28,8 +30,6 @@ final class FaultRing implements AutoCloseable {
     private static final int FAULTY = 1;
     private static final int STEADY = 2;
     private static final int RESTARTING = 3;
-    /** A timeout that exceeds every normal operation, even on a busy machine. */
-    private static final long TIMEOUT_MS = 30_000;
 
     private static final int STEP_MS = 2;
     private static final int MESSAGES = 10;
@@ -186,14 +186,10 @@ final class FaultRing implements AutoCloseable {
      * persistent.
      */
     private void awaitFaults(final List<NativeCallFault> faults) {
-        final long endNs = System.nanoTime()
-                + TimeUnit.MILLISECONDS.toNanos(stage == EngineLifecycleStage.START ? START_MS : REACH_MS);
-        while (control.triggered().size() < faults.size()
-                && !hasStarted()
-                && faulty.isRunning()
-                && System.nanoTime() - endNs < 0) {
-            pause(STEP_MS);
-        }
+        Await.holdsWithin(
+                Duration.ofMillis(stage == EngineLifecycleStage.START ? START_MS : REACH_MS),
+                Duration.ofMillis(STEP_MS),
+                () -> control.triggered().size() >= faults.size() || hasStarted() || !faulty.isRunning());
         if (faults.stream().anyMatch(NativeCallFault::isPersistent)) {
             pause(PERSISTENT_FAULT_MS);
         }
@@ -239,7 +235,7 @@ final class FaultRing implements AutoCloseable {
         final CompletableFuture<Boolean> calls =
                 CompletableFuture.supplyAsync(() -> transientClients.call(ServiceSmokeClient::makeAll));
         try {
-            calls.orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+            calls.orTimeout(Await.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
         } catch (final CompletionException e) {
             // The evaluation will detect the unresponsive engine. Abandon the blocked thread.
             transientClients = new HostThread(faulty.host());
@@ -307,7 +303,7 @@ final class FaultRing implements AutoCloseable {
     /** Waits until all running nodes form one ring and each receives messages from all. */
     private FaultOutcome settle() {
         final Set<Integer> running = new TreeSet<>();
-        final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+        final long endNs = System.nanoTime() + Await.TIMEOUT.toNanos();
         while (System.nanoTime() - endNs < 0) {
             running.clear();
             cluster.engines().stream()
@@ -336,7 +332,7 @@ final class FaultRing implements AutoCloseable {
                 return false;
             }
         }
-        final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+        final long endNs = System.nanoTime() + Await.TIMEOUT.toNanos();
         for (final int from : running) {
             final long last = probe(from).sent();
             for (final int to : running) {

@@ -17,6 +17,7 @@ import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.TestPrerequisite;
+import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 @Tag("busy")
 class Aarch64Test {
-    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = TimeoutFactor.scale(Duration.ofMinutes(10));
     /** Long enough for an emulated JVM on a busy machine. */
     private static final int TOKEN_MS = 30_000;
 

@@ -17,6 +17,7 @@ import org.gatun.test.engines.Await;
 import org.gatun.test.guests.QemuGuest.Line;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.TestPrerequisite;
+import org.gatun.test.hosts.TimeoutFactor;
 import org.gatun.test.packaging.DebianPackageBuilder;
 
 /**
@@ -43,7 +44,7 @@ final class DlmCluster implements AutoCloseable {
     private static final Pattern HARM = Pattern.compile(
             "fence request|needs fencing|stateful merge|tell\\w* corosync to|cluster is down|abandoned lockspace");
 
-    private static final Duration GRANT_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration GRANT_TIMEOUT = TimeoutFactor.scale(Duration.ofMinutes(3));
     /** A node may already hold the lock when DLM hangs, so one grant proves nothing. */
     private static final int GRANTS = 3;
 

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TimeoutFactor;
 
 /**
  * One boot of a node in QEMU, with software emulation. The guest runs {@code files/init.sh}. Its console lines are
@@ -28,7 +29,7 @@ final class QemuGuest implements AutoCloseable {
     /** The last line of every boot. It is added when QEMU has exited. */
     static final String EXITED = "the guest has reset or was stopped";
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = TimeoutFactor.scale(Duration.ofMinutes(10));
     /** Ctrl-A c switches QEMU's standard input between the console and the monitor. */
     private static final String TOGGLE_MONITOR = "\u0001c";
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs local commands to completion. Thread-safe. */
+/** Runs local commands to completion. All timeouts are scaled by the {@link TimeoutFactor}. Thread-safe. */
 public final class CommandRunner {
     /** The default timeout. It is long because some commands run a dozen Java tools in sequence. */
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -71,9 +71,10 @@ public final class CommandRunner {
                 builder.redirectInput(stdin.toFile());
             }
             final Process process = builder.start();
-            if (!process.waitFor(timeout)) {
+            final Duration scaled = TimeoutFactor.scale(timeout);
+            if (!process.waitFor(scaled)) {
                 process.destroyForcibly();
-                throw new IllegalStateException("command did not exit: timeoutS=" + timeout.toSeconds() + ", command="
+                throw new IllegalStateException("command did not exit: timeoutS=" + scaled.toSeconds() + ", command="
                         + String.join(" ", command) + "\n" + text(output));
             }
             return new Result(command, process.exitValue(), text(output));

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.test.engines.EngineMix;
+import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -29,7 +30,7 @@ class AgreedOrderTest extends SharedRingTestBase {
 
     private static final int FULL = 100;
     private static final int REDUCED = 25;
-    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(180);
+    private static final Duration LOAD_TIMEOUT = TimeoutFactor.scale(Duration.ofSeconds(180));
 
     static Stream<EngineMix> mixes() {
         return EngineMix.selected("GCC", "CGG", "GGG", "GGC");

@@ -47,14 +47,14 @@ class DuplicateTokenTest {
                 cluster.network().setFaults(from, 3, faults -> faults.withCut(true));
             }
             cluster.network().setFaults(3, 1, faults -> faults.withCut(false));
-            group.recorder(2).await("section missed", Cluster.FORMATION);
+            group.recorder(2).await("section missed");
             // The token is lost between nodes 2 and 3, so node 1 retransmits it. C corosync counts each copy as a
             // visit.
             awaitCopies(cluster.network().startCapture(), cluster, 1, 2, 3);
             cluster.engine(1).kill();
             group.removeExited(1);
             cluster.network().heal();
-            cluster.awaitRing(SURVIVORS, Cluster.FORMATION);
+            cluster.awaitRing(SURVIVORS);
             group.mark("end");
             group.assertSameSection("missed", SURVIVORS);
         }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineMix;
+import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("mixes")
 @Tag("busy")
 class FiveNodeRingTest extends SharedRingTestBase {
-    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(120);
-    private static final Duration CHANGE = Duration.ofSeconds(30);
+    private static final Duration LOAD_TIMEOUT = TimeoutFactor.scale(Duration.ofSeconds(120));
 
     static Stream<EngineMix> mixes() {
         return EngineMix.selected("GCCCC", "CGGGG", "GCGCG");
@@ -45,12 +44,12 @@ class FiveNodeRingTest extends SharedRingTestBase {
         final List<Integer> majority = List.of(2, 3, 5);
         group().mark("parted");
         cluster().network().partition(List.of(minority, majority));
-        cluster().awaitRing(majority, CHANGE);
-        cluster().awaitRing(minority, CHANGE);
+        cluster().awaitRing(majority);
+        cluster().awaitRing(minority);
         group().awaitMembers(majority);
         group().awaitMembers(minority);
         cluster().network().heal();
-        cluster().awaitRing(nodes(), CHANGE);
+        cluster().awaitRing(nodes());
         group().awaitMembers(nodes());
         group().mark("merged");
         group().assertSameSection("parted", majority);
@@ -65,12 +64,12 @@ class FiveNodeRingTest extends SharedRingTestBase {
         cluster().engine(4).kill();
         group().removeExited(1);
         group().removeExited(4);
-        cluster().awaitRing(survivors, CHANGE);
+        cluster().awaitRing(survivors);
         group().awaitMembers(survivors);
         group().mark("gone");
         group().assertSameSection("killed", survivors);
         cluster().engine(1).start();
         cluster().engine(4).start();
-        cluster().awaitRing(nodes(), Cluster.FORMATION);
+        cluster().awaitRing(nodes());
     }
 }

@@ -60,7 +60,7 @@ class FormationTest {
                 CpgRecorderGroup group = new CpgRecorderGroup(cluster, "formation").join(mix.nodeIds())) {
             group.mark("load");
             group.send(mix.nodeIds(), 3, "100:1:1400 3:1:100000");
-            group.awaitSent(mix.nodeIds(), 1, Cluster.FORMATION);
+            group.awaitSent(mix.nodeIds(), 1);
             group.mark("done");
             group.assertSameSection("load", mix.nodeIds());
             assertToolsAgree(cluster);
@@ -77,7 +77,7 @@ class FormationTest {
             for (final int id : mix.nodeIds().reversed()) {
                 cluster.engine(id).start();
                 started.add(id);
-                cluster.awaitRing(started, Cluster.FORMATION);
+                cluster.awaitRing(started);
             }
             assertToolsAgree(cluster);
         }

@@ -2,7 +2,6 @@ package org.gatun.test.interop;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.GarbageSender;
 
@@ -50,7 +49,7 @@ abstract class InvalidDatagramTestBase extends SharedRingTestBase {
     final void assertMessagesFlow(final String section) {
         group().mark(section);
         group().send(nodes(), 5, "200:1:1400 2:1:100000");
-        group().awaitSent(nodes(), 1, Cluster.FORMATION);
+        group().awaitSent(nodes(), 1);
         group().mark(section + "-done");
         group().assertSameSection(section, nodes());
     }

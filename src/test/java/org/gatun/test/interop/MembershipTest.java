@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.CpgRecorderGroup;
 import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
 class MembershipTest extends SharedRingTestBase {
-    private static final Duration CHANGE = Duration.ofSeconds(20);
 
     /** The node that the fault is injected into. */
     enum Victim {
@@ -54,7 +51,7 @@ class MembershipTest extends SharedRingTestBase {
 
     private void assertRejoins(final int id, final List<Integer> others) {
         cluster().engine(id).start();
-        cluster().awaitRing(nodes(), Cluster.FORMATION);
+        cluster().awaitRing(nodes());
         group().join(List.of(id));
         group().mark(others.getFirst(), "back", others);
         final List<String> changes = sameChanges("gone", others);
@@ -69,7 +66,7 @@ class MembershipTest extends SharedRingTestBase {
         group().mark("killed");
         cluster().engine(id).kill();
         group().removeExited(id);
-        cluster().awaitRing(others, CHANGE);
+        cluster().awaitRing(others);
         group().awaitMembers(others);
         group().mark("gone");
         assertReported(sameChanges("killed", others), " left=" + id + "/3");
@@ -88,7 +85,7 @@ class MembershipTest extends SharedRingTestBase {
                 cluster().engine(id).exitStatus(),
                 () -> cluster().engine(id) + " ended\n" + cluster().diagnosis());
         group().removeExited(id);
-        cluster().awaitRing(others, CHANGE);
+        cluster().awaitRing(others);
         group().awaitMembers(others);
         group().mark("gone");
         assertReported(sameChanges("stopped", others), " left=" + id + "/");
@@ -103,7 +100,7 @@ class MembershipTest extends SharedRingTestBase {
         group().mark("paused");
         cluster().engine(id).pause();
         try {
-            cluster().awaitRing(others, CHANGE);
+            cluster().awaitRing(others);
             group().awaitMembers(others);
         } finally {
             cluster().engine(id).resume();
@@ -118,8 +115,8 @@ class MembershipTest extends SharedRingTestBase {
         final List<Integer> others = without(id);
         group().mark("parted");
         cluster().network().partition(List.of(others, List.of(id)));
-        cluster().awaitRing(others, CHANGE);
-        cluster().awaitRing(List.of(id), CHANGE);
+        cluster().awaitRing(others);
+        cluster().awaitRing(List.of(id));
         group().awaitMembers(others);
         group().awaitMembers(List.of(id));
         cluster().network().heal();
@@ -132,11 +129,11 @@ class MembershipTest extends SharedRingTestBase {
      */
     private void assertMergesAgain(final int id, final List<Integer> others, final String section) {
         final CpgRecorderGroup group = group();
-        cluster().awaitRing(nodes(), CHANGE);
+        cluster().awaitRing(nodes());
         group.awaitMembers(nodes());
         group.mark("merged");
         group.send(nodes(), 9, "50:1:1400 1:1:100000");
-        group.awaitSent(nodes(), 1, CHANGE);
+        group.awaitSent(nodes(), 1);
         group.mark("done");
         final List<String> changes = sameChanges(section, others);
         assertReported(changes, " left=" + id + "/3");

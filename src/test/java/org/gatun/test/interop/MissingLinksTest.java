@@ -3,7 +3,6 @@ package org.gatun.test.interop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MissingLinksTest {
     private static final List<Integer> ALL = List.of(1, 2, 3, 4);
-    private static final Duration STEP = Duration.ofSeconds(20);
 
     private static void cut(final Cluster cluster, final int one, final int other) {
         cluster.network().setFaults(one, other, faults -> faults.withCut(true));
@@ -50,8 +48,8 @@ class MissingLinksTest {
         try (Cluster cluster = new Cluster(
                 new EngineMix("GGGG"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_IPV4), 131)) {
             startAndCut(cluster);
-            Await.until("a ring of 2, 3 and 4", STEP, () -> cluster.ringProblem(List.of(2, 3, 4)), cluster::diagnosis);
-            cluster.awaitRing(List.of(1), STEP);
+            Await.until("a ring of 2, 3 and 4", () -> cluster.ringProblem(List.of(2, 3, 4)), cluster::diagnosis);
+            cluster.awaitRing(List.of(1));
             final List<Long> settled = gatherCounts(cluster);
             Thread.sleep(6_000);
             assertEquals(settled, gatherCounts(cluster), cluster::diagnosis);
@@ -64,7 +62,7 @@ class MissingLinksTest {
                         cluster::diagnosis);
             }
             cluster.network().heal();
-            cluster.awaitRing(ALL, STEP);
+            cluster.awaitRing(ALL);
         }
     }
 
@@ -76,7 +74,7 @@ class MissingLinksTest {
             startAndCut(cluster);
             Thread.sleep(6_000);
             cluster.network().heal();
-            cluster.awaitRing(ALL, STEP);
+            cluster.awaitRing(ALL);
         }
     }
 }

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
-import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.GarbageSender;
 import org.junit.jupiter.api.Tag;
@@ -34,11 +33,10 @@ class MutatedFramesTest extends InvalidDatagramTestBase {
         final AtomicInteger markers = new AtomicInteger();
         Await.until(
                 "a ring that works",
-                Cluster.FORMATION,
                 () -> {
-                    final String ring = cluster().awaitRing(nodes(), Cluster.FORMATION);
+                    final String ring = cluster().awaitRing(nodes());
                     group().mark(target().nodeId(), "probe" + markers.incrementAndGet(), List.of(target().nodeId()));
-                    return ring.equals(cluster().awaitRing(nodes(), Cluster.FORMATION))
+                    return ring.equals(cluster().awaitRing(nodes()))
                             ? Optional.empty()
                             : Optional.of("the ring " + ring + " has ended");
                 },

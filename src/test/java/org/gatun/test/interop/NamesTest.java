@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.gatun.test.engines.Await;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a nodelist of host names whose addresses change while the engines are running. */
 @Tag("interop")
 class NamesTest {
-    private static final Duration CHANGE = Duration.ofSeconds(20);
     private static final String NODE_2 = "(?s)    node \\{\\s+nodeid: 2.*?    }\n";
 
     @TempDir
@@ -60,7 +58,7 @@ class NamesTest {
                 assertTrue(silent.isBound());
                 assertReloadRejected(one, "\"member2\" cannot be resolved");
             }
-            cluster.awaitRing(List.of(1, 2), CHANGE);
+            cluster.awaitRing(List.of(1, 2));
             assertEquals(ring, cluster.status(1).orElseThrow().ringId());
 
             // Node 2 changes its address: it is removed from the nodelist and added again with the new one.
@@ -92,7 +90,7 @@ class NamesTest {
             one.editConfiguration(text -> both);
             reload(one).orThrow();
             cluster.engine(2).start();
-            cluster.awaitRing(List.of(1, 2), CHANGE);
+            cluster.awaitRing(List.of(1, 2));
         }
     }
 
@@ -104,7 +102,6 @@ class NamesTest {
         assertTrue(!reload(engine).isSuccess(), "the reload was accepted");
         Await.until(
                 engine + " logs the reason",
-                CHANGE,
                 () -> engine.log().stream().anyMatch(line -> line.contains("Unable to reload") && line.contains(reason))
                         ? Optional.empty()
                         : Optional.of(engine.lastLogLines(5)),

@@ -65,7 +65,7 @@ final class ObservedRing implements AutoCloseable {
         final List<EngineUnderTest> stopped =
                 cluster.engines().stream().filter(engine -> !engine.isRunning()).toList();
         stopped.forEach(EngineUnderTest::start);
-        cluster.awaitRing(nodes(), Cluster.FORMATION);
+        cluster.awaitRing(nodes());
         for (final EngineUnderTest engine : stopped) {
             final RingProbe probe = new RingProbe(engine, MESSAGE_BYTES);
             probes.put(engine.nodeId(), probe);
@@ -172,7 +172,7 @@ final class ObservedRing implements AutoCloseable {
     }
 
     void await(final String what, final Supplier<Optional<String>> problem) {
-        Await.until(what, Cluster.FORMATION, problem, cluster::diagnosis);
+        Await.until(what, problem, cluster::diagnosis);
     }
 
     private String nft(final int nodeId, final String script) {

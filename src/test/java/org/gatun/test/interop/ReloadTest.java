@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("interop")
 class ReloadTest {
-    private static final Duration CHANGE = Duration.ofSeconds(20);
     private static final int ALREADY_RUNNING = 18;
 
     static Stream<EngineMix> mixes() {
@@ -56,11 +54,11 @@ class ReloadTest {
             awaitMembers(cluster, two);
             cluster.engine(3).start();
             reload(cluster, two, text -> text.replace("nodelist {\n", "nodelist {\n" + node3[0]));
-            cluster.awaitRing(mix.nodeIds(), Cluster.FORMATION);
+            cluster.awaitRing(mix.nodeIds());
             try (CpgRecorderGroup group = new CpgRecorderGroup(cluster, "reload").join(mix.nodeIds())) {
                 group.mark("all");
                 group.send(mix.nodeIds(), 3, "200:1:2000");
-                group.awaitSent(mix.nodeIds(), 1, CHANGE);
+                group.awaitSent(mix.nodeIds(), 1);
                 group.mark("done");
                 group.assertSameSection("all", mix.nodeIds());
             }
@@ -134,7 +132,6 @@ class ReloadTest {
                         .orThrow();
                 Await.until(
                         engine + " logs debug lines",
-                        CHANGE,
                         () -> {
                             engine.run("corosync-cmapctl", "-s", "runtime.force_gather", "str", "yes")
                                     .orThrow();
@@ -172,7 +169,7 @@ class ReloadTest {
                     line.matches(".*totem\\.token.*corosync\\.conf.*")
                             || line.matches(".*corosync\\.conf.*totem\\.token.*"),
                     line);
-            cluster.awaitRing(mix.nodeIds(), CHANGE);
+            cluster.awaitRing(mix.nodeIds());
         }
     }
 
@@ -219,7 +216,6 @@ class ReloadTest {
             final Cluster cluster, final int id, final Predicate<String> condition, final String... command) {
         Await.until(
                 String.join(" ", command) + " on node " + id,
-                CHANGE,
                 () -> {
                     final String text = cluster.engine(id).run(command).output();
                     return condition.test(text) ? Optional.empty() : Optional.of(text);
@@ -231,7 +227,6 @@ class ReloadTest {
         for (final int id : nodes) {
             Await.until(
                     "node " + id + " has the members " + nodes,
-                    Cluster.FORMATION,
                     () -> cluster.status(id)
                                     .filter(status ->
                                             List.copyOf(status.members()).equals(nodes))

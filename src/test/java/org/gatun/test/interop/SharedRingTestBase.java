@@ -48,7 +48,7 @@ abstract class SharedRingTestBase {
         }
         cluster.network().heal();
         cluster.engines().stream().filter(engine -> !engine.isRunning()).forEach(engine -> engine.start());
-        cluster.awaitRing(mix.nodeIds(), Cluster.FORMATION);
+        cluster.awaitRing(mix.nodeIds());
         group = new CpgRecorderGroup(cluster, test.getTestMethod().orElseThrow().getName()).join(mix.nodeIds());
     }
 

@@ -30,11 +30,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 @Tag("busy")
 class SlowNetworkTest {
-    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
     private static final String TX_DROPPED = "stats.engine.tx_dropped";
     private static final String RETRANSMITS = "stats.srp.mcast_retx";
     private static final String LINK = "stats.knet.node2.link0.";
-    private static final Duration PMTUD_TIMEOUT = Duration.ofSeconds(60);
     private static final int BURST_BYTES = 1000;
 
     static Stream<EngineMix> mixes() {
@@ -64,12 +62,12 @@ class SlowNetworkTest {
                 final OrderingWorkload load = new OrderingWorkload(100, 60, 4);
                 // Covers a lone sender, for which the token stays on one node.
                 group.send(List.of(mix.size()), 1, load.kinds());
-                group.awaitSent(List.of(mix.size()), 1, LOAD_TIMEOUT);
+                group.awaitSent(List.of(mix.size()), 1);
                 assertEquals(0, new CorosyncTools(cluster.engine(mix.size())).counter(RETRANSMITS), cluster::diagnosis);
                 group.mark("load");
                 group.send(mix.nodeIds(), 2, load.kinds());
-                group.awaitSent(mix.nodeIds(), 1, LOAD_TIMEOUT);
-                group.awaitSent(List.of(mix.size()), 2, LOAD_TIMEOUT);
+                group.awaitSent(mix.nodeIds(), 1);
+                group.awaitSent(List.of(mix.size()), 2);
                 group.mark("done");
                 group.assertSameSection("load", mix.nodeIds());
                 assertEquals(List.of(), group.changes(1, "load"), cluster::diagnosis);
@@ -121,7 +119,7 @@ class SlowNetworkTest {
                 group.mark("load");
                 final OrderingWorkload load = new OrderingWorkload(2000, 200, 4);
                 group.send(mix.nodeIds(), 1, load.kinds());
-                group.awaitSent(mix.nodeIds(), 1, LOAD_TIMEOUT);
+                group.awaitSent(mix.nodeIds(), 1);
                 group.mark("done");
                 group.assertSameSection("load", mix.nodeIds());
                 assertTrue(group.end(1, "load").contains(" n=" + load.count() * mix.size() + " "));
@@ -135,7 +133,6 @@ class SlowNetworkTest {
     private static void await(final Cluster cluster, final String statistic, final LongPredicate wanted) {
         Await.until(
                 statistic,
-                PMTUD_TIMEOUT,
                 () -> {
                     final long now = new CorosyncTools(cluster.engine(1)).counter(LINK + statistic);
                     return wanted.test(now) ? Optional.empty() : Optional.of(statistic + " is " + now);

@@ -3,7 +3,6 @@ package org.gatun.test.interop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Cluster;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StuckHostTest {
-    private static final Duration STEP = Duration.ofSeconds(20);
     private static final int STATE_KIB = 64;
     /** Shell wrapper that runs a command with its standard error on a pipe that is already full. */
     private static final String BLOCKED_STDERR =
@@ -41,14 +39,14 @@ class StuckHostTest {
             one.fill();
             other.fill();
             cluster.engine(3).kill();
-            final String ring = cluster.awaitRing(List.of(1, 2), STEP);
+            final String ring = cluster.awaitRing(List.of(1, 2));
             stuck.run("corosync-cfgtool", "-R").orThrow();
             stuck.run("corosync-cfgtool", "-L").orThrow();
             stuck.run("corosync-cmapctl", "-s", "runtime.blackbox.dump_state", "str", "now")
                     .orThrow();
             stuck.run("corosync-cmapctl", "-s", "runtime.blackbox.dump_flight_data", "str", "now")
                     .orThrow();
-            assertEquals(ring, cluster.awaitRing(List.of(1, 2), STEP), cluster::diagnosis);
+            assertEquals(ring, cluster.awaitRing(List.of(1, 2)), cluster::diagnosis);
             assertTrue(new CorosyncTools(stuck).counter("stats.engine.max_cycle_time_us") > 0);
             stuck.stop();
             assertEquals(0, stuck.exitStatus());

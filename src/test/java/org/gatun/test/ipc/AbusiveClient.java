@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.CPrograms;
 import org.gatun.test.engines.EngineUnderTest;
 
@@ -15,7 +16,6 @@ import org.gatun.test.engines.EngineUnderTest;
  * process is killed if it runs for too long. Not thread-safe.
  */
 final class AbusiveClient implements AutoCloseable {
-    private static final long TIMEOUT_S = 60;
 
     private final Process process;
     private final BufferedReader reports;
@@ -33,7 +33,8 @@ final class AbusiveClient implements AutoCloseable {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        CompletableFuture.delayedExecutor(TIMEOUT_S, TimeUnit.SECONDS).execute(process::destroyForcibly);
+        CompletableFuture.delayedExecutor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .execute(process::destroyForcibly);
         reports = process.inputReader();
         await("ready");
     }
@@ -68,7 +69,7 @@ final class AbusiveClient implements AutoCloseable {
     public void close() {
         process.destroyForcibly();
         try {
-            process.waitFor(TIMEOUT_S, TimeUnit.SECONDS);
+            process.waitFor(Await.TIMEOUT);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

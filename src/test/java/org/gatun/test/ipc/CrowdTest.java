@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +47,6 @@ class CrowdTest {
     private static final int KILLS = 200;
     private static final int JAVA_KILLS = 2;
     private static final int ROUNDS = 3;
-    private static final Duration ROUND = Duration.ofSeconds(60);
     /**
      * Maximum allowed latency, in microseconds. A starved client would wait for the whole round. Two CPUs shared with
      * 200 processes, or a brief machine pause, cause up to half of this value.
@@ -85,7 +83,7 @@ class CrowdTest {
             try {
                 cluster.engines()
                         .forEach(engine -> witnesses.add(ClientSwarm.latencyProbe(engine, cluster::diagnosis)));
-                witnesses.forEach(witness -> witness.await("ready", ROUND));
+                witnesses.forEach(witness -> witness.await("ready"));
                 rounds(cluster, witnesses);
             } finally {
                 witnesses.forEach(ClientSwarm::close);
@@ -104,7 +102,6 @@ class CrowdTest {
             round(cluster, witnesses, round);
             Await.until(
                     "the engine is as before",
-                    ROUND,
                     () -> {
                         final EngineFootprint now = EngineFootprint.of(engine);
                         return now.equals(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
@@ -125,14 +122,14 @@ class CrowdTest {
         final int clients = engine.kind() == EngineKind.GATUN ? CLIENTS : C_ENGINE_CLIENTS;
         try (ClientSwarm crowd =
                 ClientSwarm.clients(engine, round, clients, KILLS, ALLOWED, REFUSED, cluster::diagnosis)) {
-            crowd.await("ready", ROUND);
+            crowd.await("ready");
             for (int i = 0; i < JAVA_KILLS; i++) {
                 try (ClientSwarm java = ClientSwarm.ofJava(engine, JavaClients.class, cluster::diagnosis)) {
-                    java.await("ready", ROUND);
+                    java.await("ready");
                     assertEquals(List.of("ready"), java.reports());
                 }
             }
-            crowd.awaitExit(ROUND);
+            crowd.awaitExit();
             final Matcher done = DONE.matcher(crowd.reports().getLast());
             assertTrue(done.matches(), crowd::lastReports);
             for (int i = 1; i <= done.groupCount(); i++) {

@@ -3,7 +3,6 @@ package org.gatun.test.ipc;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
-import java.time.Duration;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -23,7 +22,6 @@ import org.gatun.test.engines.ProcessUsage;
  * @param directories the number of connection directories in /dev/shm
  */
 record EngineFootprint(long connections, int descriptors, long threads, long mappings, int directories) {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /** Three ring buffers, each with a header and with data that is mapped twice. */
     private static final int MAPPINGS_PER_CONNECTION = 9;
 
@@ -70,7 +68,6 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
         final EngineFootprint[] last = {of(engine)};
         Await.until(
                 "a settled footprint",
-                TIMEOUT,
                 () -> {
                     final EngineFootprint now = of(engine);
                     final boolean same = now.equals(last[0])

@@ -3,7 +3,6 @@ package org.gatun.test.ipc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +38,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("mixes")
 @Tag("busy")
 class HostileClientsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String LOAD = "200:1:1400 5:1:100000";
     /**
      * Allowed growth of resident memory in KiB, for heap warm-up. Leaking 200 connections would take several hundred
@@ -83,7 +81,6 @@ class HostileClientsTest {
             assertEquals(List.of(), group.changes(1, "hostile"));
             Await.until(
                     "the engine is as before",
-                    TIMEOUT,
                     () -> {
                         final EngineFootprint now = EngineFootprint.of(engine());
                         return now.equals(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
@@ -111,7 +108,7 @@ class HostileClientsTest {
     private void load(final int times) {
         for (int i = 1; i <= times; i++) {
             group.send(mix.nodeIds(), i, LOAD);
-            group.awaitSent(mix.nodeIds(), i, TIMEOUT);
+            group.awaitSent(mix.nodeIds(), i);
         }
     }
 
@@ -124,7 +121,7 @@ class HostileClientsTest {
                 assertTrue(one.isAlive() && two.isAlive());
             }
         }
-        group.awaitSent(mix.nodeIds(), 10, TIMEOUT);
+        group.awaitSent(mix.nodeIds(), 10);
     }
 
     @Test
@@ -142,7 +139,7 @@ class HostileClientsTest {
         // More data than a ring buffer holds.
         if (mix.size() > 1) {
             group.send(List.of(2), 1, "20:1000000:1000000 500:1:1400");
-            group.awaitSent(List.of(2), 1, TIMEOUT);
+            group.awaitSent(List.of(2), 1);
         }
         group.recorder(1).resume();
         load(mix.size() > 1 ? 2 : 1);
@@ -181,10 +178,7 @@ class HostileClientsTest {
             crowd.closeInput();
             crowd.await("done");
         }
-        Await.until(
-                "all connections are gone",
-                TIMEOUT,
-                () -> EngineFootprint.of(engine()).equals(before) ? Optional.empty() : Optional.of("not yet"),
-                cluster::diagnosis);
+        Await.untilTrue(
+                "all connections are gone", () -> EngineFootprint.of(engine()).equals(before), cluster::diagnosis);
     }
 }

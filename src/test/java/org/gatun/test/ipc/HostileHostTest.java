@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +41,6 @@ class HostileHostTest {
     private static final int WAIT_MAX_US = 100_000;
 
     private static final int STALL_US = ClusterSettings.QUICK.tokenMs() * 1000;
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String RINGS = "stats.srp.operational_entered";
 
     @Test
@@ -55,18 +53,17 @@ class HostileHostTest {
             cluster.start();
             final CorosyncTools tools = new CorosyncTools(cluster.engine(1));
             try (ClientSwarm witness = ClientSwarm.latencyProbe(cluster.engine(2), cluster::diagnosis)) {
-                witness.await("ready", TIMEOUT);
+                witness.await("ready");
                 final long rings = tools.counter(RINGS);
                 witness.maxLatencyUs();
                 final long[] waits = new long[SECONDS];
                 try (ClientSwarm hostile =
                         ClientSwarm.hostile(cluster.engine(1), REFUSED, ALLOWED, cluster::diagnosis)) {
-                    hostile.await("ready", TIMEOUT);
+                    hostile.await("ready");
                     for (int second = 0; second < SECONDS; second++) {
                         final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
                         Await.until(
                                 "root is served all the time",
-                                TIMEOUT,
                                 () -> {
                                     assertEquals(rings, tools.counter(RINGS), cluster::diagnosis);
                                     return System.nanoTime() - endNs > 0 ? Optional.empty() : Optional.of("goes on");

@@ -23,6 +23,7 @@ import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.CpgRecorderGroup;
@@ -38,7 +39,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("interop")
 class SharedBufferTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String LOAD = "200:1:1400 5:1:100000";
     private static final int ROUNDS = 60;
     private static final int TOO_LONG = 2_000_000;
@@ -66,7 +66,7 @@ class SharedBufferTest {
                 assertEquals(CsError.INVALID_PARAM, send(client, TOO_LONG, false));
                 assertEquals(CsError.LIBRARY, send(client, LONG, true));
             }
-            group.awaitSent(mix.nodeIds(), 3, TIMEOUT);
+            group.awaitSent(mix.nodeIds(), 3);
             group.mark("after");
             group.assertSameSection("hostile", mix.nodeIds());
             assertEquals(List.of(), group.changes(1, "hostile"));
@@ -86,12 +86,9 @@ class SharedBufferTest {
     }
 
     private static CsError callWithRetry(final IpcClient client, final MemorySegment request) {
-        final long end = System.nanoTime() + TIMEOUT.toNanos();
-        CsError error = call(client, request);
-        while (error == CsError.TRY_AGAIN && System.nanoTime() - end < 0) {
-            error = call(client, request);
-        }
-        return error;
+        final CsError[] error = new CsError[1];
+        Await.holdsWithin(Await.TIMEOUT, Duration.ZERO, () -> (error[0] = call(client, request)) != CsError.TRY_AGAIN);
+        return error[0];
     }
 
     private static void join(final IpcClient client) {

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
@@ -80,7 +79,7 @@ class CryptoPolicyTest {
             for (final EngineUnderTest engine : cluster.engines()) {
                 runBeforeStart(engine, "set -- \"$@\" -t; ");
                 engine.start();
-                assertTrue(engine.awaitExit(Cluster.FORMATION));
+                assertTrue(engine.awaitExit(Await.TIMEOUT));
                 assertEquals(0, engine.exitStatus(), () -> engine.lastLogLines(5));
             }
         }
@@ -106,14 +105,14 @@ class CryptoPolicyTest {
             for (final EngineUnderTest engine : cluster.engines()) {
                 enableFips(engine, FIPS_PROPERTY);
             }
-            final String ring = cluster.start().awaitRing(List.of(1, 2), Cluster.FORMATION);
+            final String ring = cluster.start().awaitRing(List.of(1, 2));
             cluster.engines().forEach(engine -> engine.editConfiguration(text -> text.replace("sha256", "md5")));
 
             assertNotEquals(0, cluster.engine(1).run("corosync-cfgtool", "-R").status());
 
             cluster.engines().forEach(engine -> awaitLog(engine, MD5_REFUSED));
             DeliveryAssertions.assertAllDelivered(cluster);
-            assertEquals(ring, cluster.awaitRing(List.of(1, 2), Cluster.FORMATION));
+            assertEquals(ring, cluster.awaitRing(List.of(1, 2)));
         }
     }
 
@@ -186,18 +185,15 @@ class CryptoPolicyTest {
 
     private static void assertRefusesToStart(final EngineUnderTest engine, final String reason) {
         engine.start();
-        assertTrue(engine.awaitExit(Cluster.FORMATION), () -> engine.lastLogLines(20));
+        assertTrue(engine.awaitExit(Await.TIMEOUT), () -> engine.lastLogLines(20));
         assertNotEquals(0, engine.exitStatus());
         awaitLog(engine, reason);
     }
 
     private static void awaitLog(final EngineUnderTest engine, final String text) {
-        Await.until(
+        Await.untilTrue(
                 engine + " logs: " + text,
-                Cluster.FORMATION,
-                () -> engine.logOfLastRun().stream().anyMatch(line -> line.contains(text))
-                        ? Optional.empty()
-                        : Optional.of("no such line"),
+                () -> engine.logOfLastRun().stream().anyMatch(line -> line.contains(text)),
                 () -> engine.lastLogLines(20));
     }
 }

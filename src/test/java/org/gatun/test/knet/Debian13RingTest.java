@@ -32,9 +32,9 @@ class Debian13RingTest {
             assertTrue(log.stream().anyMatch(line -> line.contains("Engine 3.1.9 starting up")), log::toString);
             for (final int node : List.of(1, 2)) {
                 cluster.engine(node).kill();
-                cluster.awaitRing(List.of(3 - node, 3), Cluster.FORMATION);
+                cluster.awaitRing(List.of(3 - node, 3));
                 cluster.engine(node).start();
-                cluster.awaitRing(mix.nodeIds(), Cluster.FORMATION);
+                cluster.awaitRing(mix.nodeIds());
             }
             DeliveryAssertions.assertAllDelivered(cluster);
         }
@@ -45,12 +45,12 @@ class Debian13RingTest {
         try (Cluster cluster = new Cluster(new EngineMix("CGC"), ENCRYPTED.withTokenMs(5000), 13)
                 .onDebian13()
                 .start()) {
-            final String ring = cluster.awaitRing(cluster.mix().nodeIds(), Cluster.FORMATION);
+            final String ring = cluster.awaitRing(cluster.mix().nodeIds());
             cluster.engines().forEach(engine -> engine.editConfiguration(text -> text.replace("k3y-", "n3w-")));
             cluster.engine(2).run("corosync-cfgtool", "-R").orThrow();
             DeliveryAssertions.assertAllDelivered(cluster);
             KnetReloadTest.assertReportsReloadError(cluster.engine(2), "corosync-cfgtool");
-            assertEquals(ring, cluster.awaitRing(cluster.mix().nodeIds(), Cluster.FORMATION));
+            assertEquals(ring, cluster.awaitRing(cluster.mix().nodeIds()));
         }
     }
 }

@@ -16,7 +16,7 @@ final class DeliveryAssertions {
         try (CpgRecorderGroup group = new CpgRecorderGroup(cluster, "knet").join(nodes)) {
             group.mark("load");
             group.send(nodes, 5, "60:1:1400 3:1:100000");
-            group.awaitSent(nodes, 1, Cluster.FORMATION);
+            group.awaitSent(nodes, 1);
             group.mark("done");
             group.assertSameSection("load", nodes);
             assertTrue(group.end(1, "load").contains(" n=" + 63 * nodes.size() + " "), () -> group.end(1, "load"));

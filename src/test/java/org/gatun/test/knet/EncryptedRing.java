@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.gatun.test.engines.Await;
@@ -67,7 +66,7 @@ final class EncryptedRing implements AutoCloseable {
 
     /** Waits for one ring of all nodes, and returns its id. */
     String awaitRing() {
-        return cluster.awaitRing(nodes(), Cluster.FORMATION);
+        return cluster.awaitRing(nodes());
     }
 
     /** Returns {@code stats.engine.NAME} of a Gatun node. */
@@ -95,11 +94,7 @@ final class EncryptedRing implements AutoCloseable {
     }
 
     void await(final String what, final BooleanSupplier condition) {
-        Await.until(
-                what,
-                Cluster.FORMATION,
-                () -> condition.getAsBoolean() ? Optional.empty() : Optional.of("not yet"),
-                cluster::diagnosis);
+        Await.untilTrue(what, condition::getAsBoolean, cluster::diagnosis);
     }
 
     /** Changes the key of all nodes under load, and asserts that this does not disturb the ring. */
@@ -163,10 +158,10 @@ final class EncryptedRing implements AutoCloseable {
         group.watch(first, LEAD_MESSAGES);
         group.mark(first, section, nodes());
         senders.forEach(id -> group.recorder(id).command(LOAD));
-        group.awaitDelivered(first, section, LEAD_MESSAGES, Cluster.FORMATION);
+        group.awaitDelivered(first, section, LEAD_MESSAGES);
         action.run();
         senders.forEach(id -> group.recorder(id).command("gap"));
-        senders.forEach(id -> group.recorder(id).await("gap " + section, Cluster.FORMATION));
+        senders.forEach(id -> group.recorder(id).await("gap " + section));
         group.mark(nextSection());
         group.assertSameSection(section, senders);
         final long sent = sent(senders) - sentBefore;

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 class KnetCryptoTest {
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_IPV4);
-    private static final Duration REJECTION_TIMEOUT = Duration.ofSeconds(20);
 
     static Stream<Arguments> suites() {
         return Stream.of(
@@ -83,12 +81,11 @@ class KnetCryptoTest {
             cluster.engine(3).editConfiguration(text -> text.replace("k3y-", "wr0n"));
             final List<Integer> others = List.of(1, 2);
             others.forEach(id -> cluster.engine(id).start());
-            cluster.awaitRing(others, Cluster.FORMATION);
+            cluster.awaitRing(others);
             cluster.engine(3).start();
             for (final EngineUnderTest engine : cluster.engines()) {
                 Await.until(
                         engine + " logs that it cannot decrypt packets",
-                        REJECTION_TIMEOUT,
                         () -> engine.log().stream().anyMatch(line -> line.contains("Digest does not match"))
                                         && engine.log().stream()
                                                 .anyMatch(line -> line.contains("Unable to decrypt packet from "))
@@ -101,7 +98,7 @@ class KnetCryptoTest {
             cluster.engine(3).kill();
             cluster.engine(3).editConfiguration(text -> text.replace("wr0n", "k3y-"));
             cluster.engine(3).start();
-            cluster.awaitRing(mix.nodeIds(), Cluster.FORMATION);
+            cluster.awaitRing(mix.nodeIds());
         }
     }
 
@@ -118,8 +115,7 @@ class KnetCryptoTest {
             assertTrue(findInMemory(engine, oldKey).isPresent());
             writeRandomKey(keyFile);
             engine.run("corosync-cfgtool", "-R").orThrow();
-            Await.until(
-                    "the old key is erased", REJECTION_TIMEOUT, () -> findInMemory(engine, oldKey), cluster::diagnosis);
+            Await.until("the old key is erased", () -> findInMemory(engine, oldKey), cluster::diagnosis);
             DeliveryAssertions.assertAllDelivered(cluster);
         }
     }

@@ -3,7 +3,6 @@ package org.gatun.test.knet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -39,11 +38,6 @@ class KnetLinksTest {
                             + "\n        knet_ping_interval: 200\n        knet_ping_timeout: 400\n    }")
                     .toList());
 
-    private static final Duration CHANGE = Duration.ofSeconds(20);
-    /** Timeout for path MTU discovery, which is slow because each oversized probe has to time out. */
-    private static final Duration DISCOVERY = Duration.ofSeconds(60);
-
-    private static final Duration SEND_TIMEOUT = Duration.ofSeconds(60);
     private static final String LOAD = "150:1:1400 3:1:100000";
     private static final int LOAD_COUNT = 153;
     private static final String LONG_LOAD = "20000:1:1400 200:1401:65536";
@@ -79,7 +73,7 @@ class KnetLinksTest {
             assertDeliversWith(cluster, "cut", faults -> faults);
             cluster.network().heal();
             awaitLinks(cluster, "33");
-            cluster.awaitRing(mix.nodeIds(), CHANGE);
+            cluster.awaitRing(mix.nodeIds());
         }
     }
 
@@ -89,9 +83,9 @@ class KnetLinksTest {
     void shouldFormAgainWhenBothLinksWereCut(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 5).start()) {
             cluster.network().partition(List.of(List.of(1, 2), List.of(3)));
-            cluster.awaitRing(List.of(1, 2), CHANGE);
+            cluster.awaitRing(List.of(1, 2));
             cluster.network().heal();
-            cluster.awaitRing(mix.nodeIds(), CHANGE);
+            cluster.awaitRing(mix.nodeIds());
             assertDeliversWith(cluster, "healed", faults -> faults);
         }
     }
@@ -109,7 +103,6 @@ class KnetLinksTest {
             final EngineUnderTest engine = cluster.engine(1);
             Await.until(
                     "gatun why names the link",
-                    CHANGE,
                     () -> Optional.of(engine.run(CheckoutPaths.gatun().toString(), "why")
                                     .output())
                             .filter(text -> !text.matches(finding)),
@@ -144,7 +137,7 @@ class KnetLinksTest {
                 group.send(nodes, 2 * flaps + flap, LOAD);
                 awaitLinks(cluster, "33");
             }
-            group.awaitSent(nodes, 3 * flaps, SEND_TIMEOUT);
+            group.awaitSent(nodes, 3 * flaps);
             group.mark("done");
             group.assertSameSection("load", nodes);
             assertTrue(
@@ -164,17 +157,17 @@ class KnetLinksTest {
             group.mark("load");
             group.watch(1, LONG_LOAD_COUNT / 4);
             group.send(mix.nodeIds(), 5, LONG_LOAD);
-            group.awaitDelivered(1, "load", LONG_LOAD_COUNT / 4, SEND_TIMEOUT);
+            group.awaitDelivered(1, "load", LONG_LOAD_COUNT / 4);
             cluster.network().partition(List.of(together, List.of(3)));
-            cluster.awaitRing(together, CHANGE);
-            cluster.awaitRing(List.of(3), CHANGE);
+            cluster.awaitRing(together);
+            cluster.awaitRing(List.of(3));
             cluster.network().heal();
-            cluster.awaitRing(mix.nodeIds(), CHANGE);
+            cluster.awaitRing(mix.nodeIds());
             group.awaitMembers(mix.nodeIds());
-            group.awaitSent(mix.nodeIds(), 1, SEND_TIMEOUT);
+            group.awaitSent(mix.nodeIds(), 1);
             group.mark("healed");
             group.send(mix.nodeIds(), 6, LOAD);
-            group.awaitSent(mix.nodeIds(), 2, SEND_TIMEOUT);
+            group.awaitSent(mix.nodeIds(), 2);
             group.mark("done");
             group.assertSameSection("load", together);
             together.forEach(id -> assertDelivered(group.end(1, "load"), id, LONG_LOAD_COUNT));
@@ -203,7 +196,6 @@ class KnetLinksTest {
             for (final EngineUnderTest engine : cluster.engines()) {
                 Await.until(
                         engine + " has found the MTU",
-                        DISCOVERY,
                         () -> {
                             final String status =
                                     engine.run("corosync-cfgtool", "-n").output();
@@ -253,7 +245,7 @@ class KnetLinksTest {
             cluster.network().setFaults(faults);
             group.mark("load");
             group.send(nodes, 5, LOAD);
-            group.awaitSent(nodes, 1, SEND_TIMEOUT);
+            group.awaitSent(nodes, 1);
             group.mark("done");
             group.assertSameSection("load", nodes);
             assertTrue(
@@ -271,7 +263,6 @@ class KnetLinksTest {
         for (final EngineUnderTest engine : cluster.engines()) {
             Await.until(
                     engine + " has its links in the states " + states,
-                    CHANGE,
                     () -> {
                         final String text =
                                 engine.run("corosync-cfgtool", "-s", "-b").output();

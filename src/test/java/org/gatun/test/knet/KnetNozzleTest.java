@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +35,6 @@ class KnetNozzleTest {
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK
             .withTransport(ClusterTransport.KNET_TWO_LINKS)
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
-    private static final Duration CHANGE = Duration.ofSeconds(20);
     private static final int PORT = 7007;
     private static final int DATAGRAM = 4000;
     private static final int REPLY_TIMEOUT_MS = 500;
@@ -81,7 +79,7 @@ class KnetNozzleTest {
             left.stop();
             assertEquals("", link(left));
             left.start();
-            cluster.awaitRing(mix.nodeIds(), Cluster.FORMATION);
+            cluster.awaitRing(mix.nodeIds());
             awaitDevice(left, "172.31.7.1/24", cluster);
             assertIpConnectivity(cluster, "172.31.7.");
             setDown(left, cluster);
@@ -99,7 +97,7 @@ class KnetNozzleTest {
                 DatagramSocket socket = receiving.call(() -> new DatagramSocket(PORT));
                 HostThread sending = new HostThread(cluster.engine(3).host());
                 DatagramSocket source = sending.call(() -> new DatagramSocket())) {
-            socket.setSoTimeout((int) CHANGE.toMillis());
+            socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
             source.send(new DatagramPacket(new byte[1], 1, InetAddress.ofLiteral("172.31.7.255"), PORT));
             socket.receive(new DatagramPacket(new byte[1], 1));
         } catch (final IOException e) {
@@ -128,7 +126,6 @@ class KnetNozzleTest {
             cluster.engines()
                     .forEach(engine -> Await.until(
                             engine + " has removed its device",
-                            CHANGE,
                             () -> link(engine).isEmpty()
                                             && nozzleEvents(engine).getLast().equals(REMOVED)
                                     ? Optional.empty()
@@ -207,7 +204,6 @@ class KnetNozzleTest {
         cluster.engines()
                 .forEach(engine -> Await.until(
                         engine + " has read its file",
-                        CHANGE,
                         () -> configurations(engine) > before.get(engine.nodeId() - 1)
                                 ? Optional.empty()
                                 : Optional.of(engine.lastLogLines(10)),
@@ -248,7 +244,6 @@ class KnetNozzleTest {
     private static void awaitDevice(final EngineUnderTest engine, final String address, final Cluster cluster) {
         Await.until(
                 engine + " has a device with " + address,
-                CHANGE,
                 () -> {
                     final String text = engine.run("ip", "-o", "addr", "show", "dev", DEVICE, "up")
                             .output();
@@ -288,7 +283,6 @@ class KnetNozzleTest {
             socket.setSoTimeout(REPLY_TIMEOUT_MS);
             Await.until(
                     "IP from " + from + " to " + to,
-                    CHANGE,
                     () -> {
                         try {
                             if (!sending.call(() -> address.isReachable(REPLY_TIMEOUT_MS))) {

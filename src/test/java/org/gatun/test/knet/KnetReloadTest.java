@@ -23,6 +23,7 @@ import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.TestPrerequisite;
+import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("interop")
 @Tag("busy")
 class KnetReloadTest {
-    private static final Duration CHANGE = Duration.ofSeconds(20);
     /** Number of messages that each node sends during a change. */
     private static final int LOAD = 20_000;
 
@@ -193,14 +193,14 @@ class KnetReloadTest {
         group.mark(section);
         group.watch(1, LOAD / 10);
         group.send(ids, 6 + number, LOAD + ":1:1400");
-        group.awaitDelivered(1, section, LOAD / 10, CHANGE);
+        group.awaitDelivered(1, section, LOAD / 10);
         reload(cluster, edit);
         awaitLog(cluster, logged);
         assertTrue(
                 ids.stream().anyMatch(id -> group.loadsSent(id) < number),
                 "all was sent before the settings were loaded");
         awaitRollOver(marks, section);
-        group.awaitSent(ids, number, Duration.ofSeconds(120));
+        group.awaitSent(ids, number, TimeoutFactor.scale(Duration.ofSeconds(120)));
         group.mark("end" + number);
         group.assertSameSection(section, ids);
         assertTrue(group.end(1, section).contains(" n=" + LOAD * ids.size() + " "), () -> group.end(1, section));
@@ -260,7 +260,7 @@ class KnetReloadTest {
             awaitMembers(cluster, two);
             cluster.engine(3).start();
             reload(cluster, two, text -> text.replace("nodelist {\n", "nodelist {\n" + node3[0]));
-            cluster.awaitRing(mix.nodeIds(), Cluster.FORMATION);
+            cluster.awaitRing(mix.nodeIds());
             reload(cluster, text -> text.replaceAll("ring1_addr: .*", ""));
             awaitLinks(cluster, mix.nodeIds(), 1);
             reload(
@@ -288,8 +288,8 @@ class KnetReloadTest {
             final String ring = cluster.status(1).orElseThrow().ringId();
             gatun.editConfiguration(text -> text.replace("ring1_addr: fd77::1", "ring1_addr: fd77::11"));
             assertFalse(gatun.run("corosync-cfgtool", "-R").isSuccess());
-            awaitLog(cluster, gatun, "New config has different address for link 1");
-            awaitLog(cluster, gatun, "nodelist.node.0.ring1_addr would change from fd77::1 to fd77::11, but node");
+            cluster.awaitLog(gatun, "New config has different address for link 1");
+            cluster.awaitLog(gatun, "nodelist.node.0.ring1_addr would change from fd77::1 to fd77::11, but node");
             assertTrue(gatun.run("corosync-cmapctl", "-g", "nodelist.node.0.ring1_addr")
                     .output()
                     .endsWith("= fd77::1\n"));
@@ -305,7 +305,6 @@ class KnetReloadTest {
         final List<Long> last = new ArrayList<>();
         Await.until(
                 "no more messages",
-                CHANGE,
                 () -> {
                     final List<Long> sent = tools.stream()
                             .map(node -> node.counter("stats.srp.mcast_tx"))
@@ -341,24 +340,13 @@ class KnetReloadTest {
     }
 
     private static void awaitLog(final Cluster cluster, final String words) {
-        cluster.engines().forEach(engine -> awaitLog(cluster, engine, words));
-    }
-
-    private static void awaitLog(final Cluster cluster, final EngineUnderTest engine, final String words) {
-        Await.until(
-                engine + " logs " + words,
-                CHANGE,
-                () -> engine.log().stream().anyMatch(line -> line.contains(words))
-                        ? Optional.empty()
-                        : Optional.of(engine.lastLogLines(10)),
-                cluster::diagnosis);
+        cluster.engines().forEach(engine -> cluster.awaitLog(engine, words));
     }
 
     private static void awaitMembers(final Cluster cluster, final List<Integer> nodes) {
         for (final int id : nodes) {
             Await.until(
                     "node " + id + " has the members " + nodes,
-                    Cluster.FORMATION,
                     () -> cluster.status(id)
                                     .filter(status ->
                                             List.copyOf(status.members()).equals(nodes))
@@ -374,7 +362,6 @@ class KnetReloadTest {
         for (final int id : nodes) {
             Await.until(
                     "node " + id + " has " + links + " links",
-                    CHANGE,
                     () -> {
                         final String text =
                                 cluster.engine(id).run("corosync-cfgtool", "-n").output();

@@ -37,9 +37,9 @@ class LegacyReplayTest {
             final DatagramCapture capture = cluster.network().startCapture();
             // Node 3 sends joins that fail node 2, and then its own leave.
             cluster.engine(2).stop();
-            cluster.awaitRing(List.of(1, 3), Cluster.FORMATION);
+            cluster.awaitRing(List.of(1, 3));
             cluster.engine(3).stop();
-            cluster.awaitRing(List.of(1), Cluster.FORMATION);
+            cluster.awaitRing(List.of(1));
             cluster.network().stopCapture();
             final List<Datagram> recording = capture.drain().stream()
                     .filter(datagram -> datagram.from() == 3 && datagram.to() == 1)
@@ -49,7 +49,7 @@ class LegacyReplayTest {
                     + counter(cluster, 1, "memb_join_rx");
             cluster.engine(2).start();
             cluster.engine(3).start();
-            cluster.awaitRing(ALL, Cluster.FORMATION);
+            cluster.awaitRing(ALL);
 
             final CpgRecorderGroup group = new CpgRecorderGroup(cluster, "replay").join(ALL);
             group.mark("load");
@@ -67,7 +67,7 @@ class LegacyReplayTest {
             awaitCounter(cluster, 2, "gather_entered", gathers);
             recording.forEach(datagram -> GATUN.forEach(id -> cluster.network().inject(datagram.between(3, id))));
             cluster.engine(3).resume();
-            cluster.awaitRing(ALL, Cluster.FORMATION);
+            cluster.awaitRing(ALL);
             group.mark("end");
 
             for (final int id : ALL) {
@@ -90,7 +90,6 @@ class LegacyReplayTest {
     private static void awaitCounter(final Cluster cluster, final int nodeId, final String name, final long above) {
         Await.until(
                 name + " above " + above + " on node " + nodeId,
-                Cluster.FORMATION,
                 () -> Optional.of(counter(cluster, nodeId, name))
                         .filter(value -> value <= above)
                         .map(String::valueOf),

@@ -97,8 +97,8 @@ class SessionKeysTest {
             ring.start();
             final Cluster cluster = ring.cluster();
             cluster.network().partition(List.of(MAJORITY));
-            final String ringId = cluster.awaitRing(MAJORITY, Cluster.FORMATION);
-            cluster.awaitRing(List.of(3), Cluster.FORMATION);
+            final String ringId = cluster.awaitRing(MAJORITY);
+            cluster.awaitRing(List.of(3));
             ring.changeKey(MAJORITY, EncryptedRing.OTHER_KEY);
             cluster.network().heal();
             assertStaysOut(ring, ringId, WRONG_KEY);
@@ -130,7 +130,7 @@ class SessionKeysTest {
     }
 
     private static void assertThirdNodeRefused(final EncryptedRing ring, final String logPattern) {
-        final String ringId = ring.cluster().awaitRing(MAJORITY, Cluster.FORMATION);
+        final String ringId = ring.cluster().awaitRing(MAJORITY);
         ring.cluster().engine(3).start();
         assertStaysOut(ring, ringId, logPattern);
     }
@@ -139,8 +139,8 @@ class SessionKeysTest {
     private static void assertStaysOut(final EncryptedRing ring, final String ringId, final String logPattern) {
         final Cluster cluster = ring.cluster();
         ring.await("node 2 logs " + logPattern, () -> ring.hasLogged(2, logPattern));
-        cluster.awaitRing(List.of(3), Cluster.FORMATION);
+        cluster.awaitRing(List.of(3));
         assertEquals(List.of(), new CorosyncTools(cluster.engine(3)).reachableNodes(), cluster::diagnosis);
-        assertEquals(ringId, cluster.awaitRing(MAJORITY, Cluster.FORMATION), cluster::diagnosis);
+        assertEquals(ringId, cluster.awaitRing(MAJORITY), cluster::diagnosis);
     }
 }

@@ -26,8 +26,6 @@ import org.gatun.test.hosts.CommandRunner;
  * its engine's directory. Different nodes may be started and stopped concurrently.
  */
 public final class PacemakerCluster implements AutoCloseable {
-    static final Duration CHANGE = Duration.ofSeconds(60);
-
     /**
      * Pacemaker's timeout for a CIB call in a cluster of five. If a node dies while the designated controller asks for its
      * CIB, the controller schedules nothing for that long.
@@ -134,7 +132,7 @@ public final class PacemakerCluster implements AutoCloseable {
 
     /** Shuts pacemaker down gracefully on a node. */
     void stop(final int node) {
-        daemons.remove(node).stop(CHANGE);
+        daemons.remove(node).stop(Await.TIMEOUT);
     }
 
     /** Simulates a host crash by killing pacemaker on a node and deleting the state of its resources. */
@@ -167,7 +165,7 @@ public final class PacemakerCluster implements AutoCloseable {
         awaitMembers(expected);
         Await.until(
                 "pacemaker has no pending actions",
-                CHANGE.plus(CIB_CALL),
+                Await.TIMEOUT.plus(CIB_CALL),
                 () -> {
                     final CommandRunner.Result result =
                             tryRun(expected.iterator().next(), "crm_resource", "--wait");
@@ -179,7 +177,6 @@ public final class PacemakerCluster implements AutoCloseable {
     private void awaitMembers(final Set<Integer> expected) {
         Await.until(
                 "pacemaker sees the nodes " + expected,
-                CHANGE,
                 () -> {
                     for (final int node : expected) {
                         final String status =

@@ -88,7 +88,7 @@ class PacemakerTest {
             cluster.engine(second).stop();
             final int third = assertFailsOverFrom(pacemakers, second);
             cluster.engine(second).start();
-            cluster.awaitRing(ALL, Cluster.FORMATION);
+            cluster.awaitRing(ALL);
             pacemakers.start(List.of(second));
             pacemakers.awaitOnline(ALL);
             assertEquals(third, resourceNode(pacemakers), "the resource stays on its node");

@@ -115,7 +115,7 @@ class UpgradeTest {
         assertEquals(0, cluster.engine(node).exitStatus(), cluster::diagnosis);
         cluster.replace(node, kind);
         cluster.engine(node).start();
-        cluster.awaitRing(ALL, Cluster.FORMATION);
+        cluster.awaitRing(ALL);
         pacemakers.start(List.of(node));
         pacemakers.awaitOnline(ALL);
         group.join(List.of(node));

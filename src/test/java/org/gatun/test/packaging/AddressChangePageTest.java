@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.gatun.test.engines.Await;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 @Tag("busy")
 class AddressChangePageTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final ClusterSettings SETTINGS = ClusterSettings.DEFAULT
             .withTransport(ClusterTransport.KNET_IPV4)
             .withTokenMs(3000)
@@ -37,7 +35,7 @@ class AddressChangePageTest {
         final List<Integer> ids = mix.nodeIds();
         try (Cluster cluster = Cluster.bridged(mix, SETTINGS).start();
                 CpgRecorderGroup group = new CpgRecorderGroup(cluster, "move").join(ids)) {
-            final String ring = cluster.awaitRing(ids, TIMEOUT);
+            final String ring = cluster.awaitRing(ids);
             group.mark("moving");
             ids.forEach(id -> group.recorder(id).command("flow 5000"));
             STEPS.forEach(step -> cluster.engines().forEach(engine -> follow(cluster, engine, step)));
@@ -50,7 +48,7 @@ class AddressChangePageTest {
             }
             // This ends the flow.
             group.send(ids, 1, "20:1:100000");
-            group.awaitSent(ids, 2, TIMEOUT);
+            group.awaitSent(ids, 2);
             group.mark("moved");
             group.assertSameSection("moving", ids);
             final int sent = ids.stream()
@@ -59,7 +57,7 @@ class AddressChangePageTest {
                     .sum();
             assertTrue(group.end(1, "moving").contains(" n=" + sent + " "), sent + ": " + group.end(1, "moving"));
             assertEquals(List.of(), group.changes(1, "moving"));
-            assertEquals(ring, cluster.awaitRing(ids, TIMEOUT));
+            assertEquals(ring, cluster.awaitRing(ids));
             for (final EngineUnderTest engine : cluster.engines()) {
                 assertEquals(0, engine.logged("unknown-sender") + engine.logged("duplicate-node"));
             }
@@ -70,22 +68,21 @@ class AddressChangePageTest {
     void shouldKeepTheOldAddressUntilTheHostHasTheNewOne() {
         final EngineMix mix = new EngineMix("GG");
         try (Cluster cluster = Cluster.bridged(mix, SETTINGS).start()) {
-            final String ring = cluster.awaitRing(mix.nodeIds(), TIMEOUT);
+            final String ring = cluster.awaitRing(mix.nodeIds());
             final EngineUnderTest first = cluster.engine(1);
             cluster.engines().forEach(node -> node.editConfiguration(text -> text.replace("10.77.0.1", "10.77.0.11")));
             run(first, "corosync-cfgtool -R").orThrow();
             for (final EngineUnderTest engine : cluster.engines()) {
                 await(cluster, engine, "gatun status | grep 'WARNING.*incomplete: link 0 to node .*10.77.0.11'");
-                Await.until(
+                Await.untilTrue(
                         engine + " warns",
-                        TIMEOUT,
-                        () -> engine.logged("address-change-pending") == 1 ? Optional.empty() : Optional.of("not yet"),
+                        () -> engine.logged("address-change-pending") == 1,
                         cluster::diagnosis);
             }
             run(first, "ip address add 10.77.0.11/24 dev eth0").orThrow();
             cluster.engines().forEach(engine -> await(cluster, engine, "gatun status"));
             assertPrints(first, "corosync-cfgtool -n", "10.77.0.11->10.77.0.2");
-            assertEquals(ring, cluster.awaitRing(mix.nodeIds(), TIMEOUT));
+            assertEquals(ring, cluster.awaitRing(mix.nodeIds()));
         }
     }
 
@@ -106,7 +103,6 @@ class AddressChangePageTest {
     private static void await(final Cluster cluster, final EngineUnderTest engine, final String commands) {
         Await.until(
                 engine + ": " + commands,
-                TIMEOUT,
                 () -> Optional.of(run(engine, commands))
                         .filter(result -> !result.isSuccess())
                         .map(CommandRunner.Result::output),

@@ -17,7 +17,6 @@ import org.gatun.test.hosts.Host;
  * network of a test host. Not thread-safe.
  */
 final class BootedSystem implements AutoCloseable {
-    private static final Duration BOOT = Duration.ofSeconds(60);
     /**
      * The boot script. Its inner part runs in the new namespaces and executes systemd, without the capabilities to
      * change the machine's kernel or clock.
@@ -99,7 +98,6 @@ final class BootedSystem implements AutoCloseable {
     void awaitActive(final String unit) {
         Await.until(
                 unit + " is active",
-                BOOT,
                 () -> {
                     final String state =
                             run("systemctl", "is-active", unit).output().strip();

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 @Tag("busy")
 class ContainerImageTest {
     private static final Path DIRECTORY = CheckoutPaths.work("container");
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** The cipher needs the image's OpenSSL: the engine does not start without the configured provider. */
     private static final String PREPARE = """
         rm -rf ./*; "$0/packaging/package.sh" "$0/target/image" . oci
@@ -111,7 +110,6 @@ class ContainerImageTest {
     private static void awaitQuorum(final int node, final int members) {
         Await.until(
                 "node " + node + " is in a quorate ring of " + members,
-                TIMEOUT,
                 () -> Optional.of(runc("exec", container(node), "corosync-quorumtool", "-s")
                                 .output())
                         .filter(status -> !status.matches("(?s).*Nodes: +" + members + "\n.*Quorate: +Yes.*")),
@@ -144,7 +142,7 @@ class ContainerImageTest {
                 assertTrue(status.contains("node3"), status);
 
                 runc("kill", container(3), "TERM").orThrow();
-                assertTrue(containers.getLast().waitFor(TIMEOUT));
+                assertTrue(containers.getLast().waitFor(Await.TIMEOUT));
                 assertEquals(0, containers.getLast().exitValue());
                 awaitQuorum(1, 2);
                 assertTrue(Files.exists(DIRECTORY.resolve("node3/state/ringid_3")));

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,6 @@ final class DocExampleHosts implements AutoCloseable {
     static final List<String> WITH_PACKAGE = List.of("alpha", "beta");
 
     static final List<String> NAMES = List.of("alpha", "beta", "gamma");
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern SECTION = Pattern.compile("^(\\w+) \\{$.*?^}\\n", Pattern.MULTILINE | Pattern.DOTALL);
     /**
      * Script that sets up a system as one of the hosts. The other hosts' files are available under {@code /mnt/HOST}.
@@ -141,7 +139,6 @@ final class DocExampleHosts implements AutoCloseable {
     void await(final String host, final String commands) {
         Await.until(
                 host + ": " + commands.strip(),
-                TIMEOUT,
                 () -> {
                     final CommandRunner.Result result = tryRun(host, commands);
                     return result.isSuccess() ? Optional.empty() : Optional.of(result.output());

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -352,7 +351,6 @@ class PackageTest {
                 system.run("systemctl", "start", "pacemaker.service").orThrow();
                 Await.until(
                         "the engine outlives the watchdog timeout",
-                        Duration.ofSeconds(30),
                         () -> {
                             final long aliveUs = Long.parseLong(system.property(UNIT, "WatchdogTimestampMonotonic"))
                                     - Long.parseLong(system.property(UNIT, "ActiveEnterTimestampMonotonic"));
@@ -369,7 +367,6 @@ class PackageTest {
                 system.run("systemctl", "start", "gatun-metrics.service").orThrow();
                 Await.until(
                         "metrics",
-                        Duration.ofSeconds(30),
                         () -> {
                             final String response = system.run(
                                             "bash",

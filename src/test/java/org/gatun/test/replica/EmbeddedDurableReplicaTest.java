@@ -1,6 +1,7 @@
 package org.gatun.test.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.gatun.test.engines.Await.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -37,6 +38,7 @@ import org.gatun.embedded.GatunEngine;
 import org.gatun.ipc.api.CsError;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
+import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -52,11 +54,10 @@ import org.junit.jupiter.api.io.TempDir;
 class EmbeddedDurableReplicaTest {
     private static final String NAME = "sum";
     private static final int NODES = 3;
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STALL_BOUND = ReplicaOptions.defaults().stallBound();
     private static final int MEGABYTE = 1_000_000;
     private static final int LARGE_STATE_MB = 500;
-    private static final Duration LARGE_STATE_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration LARGE_STATE_TIMEOUT = TimeoutFactor.scale(Duration.ofMinutes(3));
 
     private final List<GatunEngine> engines = new ArrayList<>();
     /** The session of node n is at index n - 1. */
@@ -283,7 +284,6 @@ class EmbeddedDurableReplicaTest {
         assertFails("NumberFormatException", () -> submit(1, "ten"));
         Await.until(
                 "node 1 reports the different outcome",
-                TIMEOUT,
                 () -> replicas[1].status().divergedNodes().equals(Set.of(3))
                         ? Optional.empty()
                         : Optional.of(replicas[1].status().toString()),

@@ -1,6 +1,7 @@
 package org.gatun.test.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.gatun.test.engines.Await.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -45,7 +46,6 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that ordinary use and operation keep a replicated state, with embedded engines on the loopback interface. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EmbeddedReplicaTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String NAME = "rows";
 
     /** The heap of a child process, in MiB. */

@@ -27,6 +27,7 @@ import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.StateLostException;
 import org.gatun.StateMachine;
+import org.gatun.test.hosts.TimeoutFactor;
 
 /**
  * A replica of a versioned register, with threads that write and read it. The arguments are the history file, the
@@ -40,7 +41,7 @@ final class RegisterProgram {
     private static final int THREADS = 3;
     private static final int PROGRESS_CALLS = 40;
     private static final Duration CALL_TIMEOUT = Duration.ofMillis(700);
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration COMMAND_TIMEOUT = TimeoutFactor.scale(Duration.ofSeconds(40));
     private static final long MAX_THINK_MS = 10;
 
     private static final class Register implements StateMachine {

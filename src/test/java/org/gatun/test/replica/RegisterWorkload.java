@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.JavaProgram;
 import org.gatun.test.engines.JavaPrograms;
+import org.gatun.test.hosts.TimeoutFactor;
 
 /**
  * A durable {@link RegisterProgram} on every node of a cluster, under a light load. The history is checked and
@@ -31,7 +32,7 @@ public final class RegisterWorkload implements AutoCloseable {
      */
     private static final String MAX_HEAP = "-Xmx32m";
 
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration REPLY_TIMEOUT = TimeoutFactor.scale(Duration.ofSeconds(90));
 
     private final Cluster cluster;
     private final Map<Integer, JavaProgram> replicas = new TreeMap<>();

@@ -1,5 +1,6 @@
 package org.gatun.test.replica;
 
+import static org.gatun.test.engines.Await.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,7 +44,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReplicaInteropTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** A tenth of the stall bound. A lost vote is repeated at the next tick. */
     private static final Duration TICK = Duration.ofSeconds(1);
 
@@ -94,7 +94,7 @@ class ReplicaInteropTest {
                 Gatun gatun2 = host2.call(ReplicaInteropTest::connect);
                 Replica first = host1.call(() -> gatun1.replicate("blob", new Blob(), OPTIONS));
                 Replica second = host2.call(() -> gatun2.replicate("blob", received, OPTIONS))) {
-            final String ring = cluster.awaitRing(cluster.mix().nodeIds(), Cluster.FORMATION);
+            final String ring = cluster.awaitRing(cluster.mix().nodeIds());
             first.recoverFromSnapshot(new ByteArrayInputStream(state), TIMEOUT);
             assertArrayEquals(state, second.read(() -> received.bytes, TIMEOUT));
 
@@ -106,7 +106,7 @@ class ReplicaInteropTest {
                 final Duration mean = Duration.ofNanos((System.nanoTime() - startNs) / COMMANDS);
                 assertTrue(mean.compareTo(TICK.dividedBy(4)) < 0, () -> "a commit takes " + mean);
             }
-            assertEquals(ring, cluster.awaitRing(cluster.mix().nodeIds(), Cluster.FORMATION), cluster::diagnosis);
+            assertEquals(ring, cluster.awaitRing(cluster.mix().nodeIds()), cluster::diagnosis);
         }
     }
 
@@ -122,7 +122,7 @@ class ReplicaInteropTest {
             try (JavaProgram first = startServer(cluster, 1, directory);
                     JavaProgram _ = startServer(cluster, 2, directory)) {
                 first.command("1 create");
-                first.await("1 true", TIMEOUT);
+                first.await("1 true");
                 checkCounter(cluster);
                 checkLockIsReleasedWhenHolderDies(cluster);
             }
@@ -143,7 +143,6 @@ class ReplicaInteropTest {
                 JavaProgram two = new JavaProgram(cluster.engine(2), Counter.class, cluster::diagnosis)) {
             Await.until(
                     "two numbers of each",
-                    TIMEOUT,
                     () -> one.reports().size() >= 2 && two.reports().size() >= 2
                             ? Optional.empty()
                             : Optional.of(one.reports() + " and " + two.reports()),
@@ -158,12 +157,12 @@ class ReplicaInteropTest {
     private static void checkLockIsReleasedWhenHolderDies(final Cluster cluster) {
         try (JavaProgram other = new JavaProgram(cluster.engine(2), Lock.class, cluster::diagnosis)) {
             try (JavaProgram holder = new JavaProgram(cluster.engine(1), Lock.class, cluster::diagnosis)) {
-                holder.await("lock ", TIMEOUT);
+                holder.await("lock ");
                 // The holder keeps the lock for a second, so it is killed while holding it.
             }
             try (JavaProgram next = new JavaProgram(cluster.engine(1), Lock.class, cluster::diagnosis)) {
-                next.await("lock ", TIMEOUT);
-                other.await("lock ", TIMEOUT);
+                next.await("lock ");
+                other.await("lock ");
             }
         }
     }

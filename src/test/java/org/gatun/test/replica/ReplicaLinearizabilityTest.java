@@ -21,6 +21,7 @@ import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.JavaProgram;
+import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("busy")
 class ReplicaLinearizabilityTest {
     private static final int NODES = 5;
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration REPLY_TIMEOUT = TimeoutFactor.scale(Duration.ofSeconds(90));
     private static final Duration SOAK = Duration.ofMinutes(3);
 
     private final Map<Integer, JavaProgram> replicas = new TreeMap<>();

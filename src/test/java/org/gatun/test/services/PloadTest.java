@@ -3,9 +3,7 @@ package org.gatun.test.services;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
@@ -26,7 +24,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("busy")
 class PloadTest {
     private static final String CONSENT = "i_totally_understand_pload_will_crash_my_cluster_and_kill_corosync_on_exit";
-    private static final Duration LOAD = Duration.ofSeconds(40);
 
     @ParameterizedTest
     @CsvSource({"CG,2000,300", "GC,2000,300", "GCC,100,70000", "CGG,100,70000"})
@@ -38,11 +35,7 @@ class PloadTest {
             set(first, "pload.start", "str", "no");
             set(first, "pload.start", "str", CONSENT);
             for (final EngineUnderTest engine : cluster.engines()) {
-                Await.until(
-                        "end of " + engine,
-                        LOAD,
-                        () -> engine.isRunning() ? Optional.of("runs") : Optional.empty(),
-                        cluster::diagnosis);
+                Await.untilTrue("end of " + engine, () -> !engine.isRunning(), cluster::diagnosis);
                 assertEquals(99, engine.exitStatus(), cluster::diagnosis);
                 final List<String> lines = engine.log().stream()
                         .filter(line -> line.contains("[PLOAD ]"))

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +32,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WatchdogTest {
-    private static final Duration FAILURE = Duration.ofSeconds(30);
 
     private static void configure(final EngineUnderTest engine, final String resources) {
         engine.editConfiguration(text -> text + "resources {\n" + resources + "}\n");
@@ -66,16 +64,6 @@ class WatchdogTest {
                 .lines()
                 .map(line -> line.replaceFirst("(\\.(current|last_updated) \\(\\w+\\) =).*", "$1"))
                 .toList();
-    }
-
-    private static void awaitLine(final Cluster cluster, final EngineUnderTest engine, final String text) {
-        Await.until(
-                text + " in the log of " + engine,
-                FAILURE,
-                () -> engine.log().stream().anyMatch(line -> line.contains(text))
-                        ? Optional.empty()
-                        : Optional.of("no such line"),
-                cluster::diagnosis);
     }
 
     @Execution(ExecutionMode.CONCURRENT)
@@ -114,7 +102,7 @@ class WatchdogTest {
                     command.addAll(step);
                     engine.run(command.toArray(String[]::new)).orThrow();
                 }
-                awaitLine(cluster, engine, "NOT tickling the watchdog!");
+                cluster.awaitLog(engine, "NOT tickling the watchdog!");
                 keys.add(keys(engine));
                 lines.add(lines(engine));
             }
@@ -164,12 +152,12 @@ class WatchdogTest {
             }
             cluster.start();
             for (final EngineUnderTest engine : cluster.engines()) {
-                awaitLine(cluster, engine, "Could not change the Watchdog timeout from 128 to 2 seconds");
+                cluster.awaitLog(engine, "Could not change the Watchdog timeout from 128 to 2 seconds");
                 final Path trace = directory.resolve(engine.kind().name());
                 awaitCall(trace, "WDIOC_KEEPALIVE");
                 engine.run("corosync-cmapctl", "-s", "resources.watchdog_timeout", "u32", "3")
                         .orThrow();
-                awaitLine(cluster, engine, "Could not change the Watchdog timeout from 128 to 3 seconds");
+                cluster.awaitLog(engine, "Could not change the Watchdog timeout from 128 to 3 seconds");
                 engine.stop();
                 awaitCall(trace, "write(");
                 calls.add(calls(trace));
@@ -183,7 +171,6 @@ class WatchdogTest {
     private static void awaitCall(final Path trace, final String call) {
         Await.until(
                 call,
-                FAILURE,
                 () -> text(trace).contains(call) ? Optional.empty() : Optional.of("no such call"),
                 () -> text(trace));
     }
@@ -236,11 +223,7 @@ class WatchdogTest {
                     "[ $$ = 1 ] || exit 77; exec \"$@\"",
                     "engine");
             engine.start();
-            Await.until(
-                    "end of " + engine,
-                    FAILURE,
-                    () -> engine.isRunning() ? Optional.of("runs") : Optional.empty(),
-                    cluster::diagnosis);
+            Await.untilTrue("end of " + engine, () -> !engine.isRunning(), cluster::diagnosis);
             assertEquals(status, engine.exitStatus(), cluster::diagnosis);
             assertTrue(
                     lines(engine).contains("crit    [WD    ] " + recovery + " resource \"load_15min\" failed!"),

@@ -59,12 +59,12 @@ class AdviseTest {
     void shouldReportButNotCoverThePauseThatEvictedAnotherMember() {
         try (Cluster cluster = new Cluster(new EngineMix("GG"), ClusterSettings.QUICK, 97).start()) {
             cluster.engine(2).pause();
-            cluster.awaitRing(List.of(1), Cluster.FORMATION);
+            cluster.awaitRing(List.of(1));
             final String alone = advise(cluster.engine(1));
             assertTrue(alone.matches("(?s).*No proposal, because the measurement did not cover \\S+ \\(2\\).*"), alone);
             assertFalse(alone.contains("token:"), alone);
             cluster.engine(2).resume();
-            cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
+            cluster.awaitRing(List.of(1, 2));
             final String output = advise(cluster.engine(1));
             assertTrue(output.contains("History:   a member paused for "), output);
             final Matcher proposed = PROPOSED.matcher(output);

@@ -4,9 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
@@ -23,7 +21,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BlackboxTest {
     private static final String RECORD = "(emerg|alert|crit|error|warning|notice|info|debug|trace) +\\w{3} \\d\\d .*";
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static Path state(final EngineUnderTest engine) {
         return engine.configuration().resolveSibling("state");
@@ -95,11 +92,7 @@ class BlackboxTest {
         try (Cluster cluster = new Cluster(new EngineMix("CG"), ClusterSettings.QUICK, 93).start()) {
             for (final EngineUnderTest engine : cluster.engines()) {
                 engine.host().run("kill", "-ABRT", Long.toString(engine.pid())).orThrow();
-                Await.until(
-                        "end of " + engine,
-                        TIMEOUT,
-                        () -> engine.isRunning() ? Optional.of("runs") : Optional.empty(),
-                        cluster::diagnosis);
+                Await.untilTrue("end of " + engine, () -> !engine.isRunning(), cluster::diagnosis);
                 assertEquals(134, engine.exitStatus());
                 engine.kill();
                 final List<String> records = records(

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigInteger;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("busy")
 @Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CounterComparisonTest {
-    private static final Duration STEP = Duration.ofSeconds(40);
     private static final List<Integer> NODES = List.of(1, 2, 3);
     private static final Pattern LINE = Pattern.compile("((?:stats|runtime)\\.\\S+) \\([ui]\\d+\\) = (\\d+)");
     /** Matches the keys whose differences are listed in docs/DEVIATIONS.md. */
@@ -92,7 +90,7 @@ class CounterComparisonTest {
             awaitPeriodicWork(cluster, isKnet);
             profile.values().putAll(sample(cluster));
             group.send(NODES, 1, "2000:100:1400");
-            group.awaitSent(NODES, 1, STEP);
+            group.awaitSent(NODES, 1);
             awaitPeriodicWork(cluster, isKnet);
             classify(profile, "idle ", start, profile.values());
             classify(profile, "busy ", profile.values(), sample(cluster));
@@ -109,7 +107,6 @@ class CounterComparisonTest {
         before.keySet().removeIf(key -> !key.matches(periodic));
         Await.until(
                 "periodic work",
-                STEP,
                 () -> {
                     final Map<String, BigInteger> now = sample(cluster);
                     return before.keySet().stream()

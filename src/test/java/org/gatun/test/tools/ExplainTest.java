@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
@@ -63,16 +62,13 @@ class ExplainTest {
             cluster.engine(2).stop();
             final String change = ".*\"text\":\"A new membership .*\"id\":\"membership-changed\""
                     + ",\"fields\":\\{\"ring\":\"1\\.\\p{XDigit}+\",\"left\":\\[2]},\"help\":\".+\"}";
-            Await.until(
+            Await.untilTrue(
                     "a line about the node that has left",
-                    Duration.ofSeconds(20),
                     () -> engine.host()
-                                    .run("cat", json.toString())
-                                    .output()
-                                    .lines()
-                                    .anyMatch(line -> line.matches(change))
-                            ? Optional.empty()
-                            : Optional.of("none"),
+                            .run("cat", json.toString())
+                            .output()
+                            .lines()
+                            .anyMatch(line -> line.matches(change)),
                     cluster::diagnosis);
         }
     }
@@ -94,7 +90,6 @@ class ExplainTest {
             engine.run("corosync-cfgtool", "-R").orThrow();
             Await.until(
                     "a whole line behind a torn one",
-                    Duration.ofSeconds(20),
                     () -> {
                         final String text = engine.run("cat", json.toString()).output();
                         return text.matches(COMPLETE_AFTER_TORN) ? Optional.empty() : Optional.of(text);

@@ -3,7 +3,6 @@ package org.gatun.test.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("full")
 @Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HaClusterExporterTest {
-    private static final Duration STEP = Duration.ofSeconds(40);
 
     @ParameterizedTest
     @EnumSource(names = {"KNET_TWO_LINKS", "UDPU_IPV4"})
@@ -45,7 +43,7 @@ class HaClusterExporterTest {
             metrics.add(scrapeWithBothTools(cluster.engine(1)));
             cluster.engine(2).kill();
             cluster.engine(3).kill();
-            cluster.awaitRing(List.of(1), STEP);
+            cluster.awaitRing(List.of(1));
             metrics.add(scrapeWithBothTools(cluster.engine(1)));
         }
         return metrics;

@@ -37,12 +37,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class KeySetTest {
-    private static final Duration STEP = Duration.ofSeconds(20);
     /** Matches a row of the table in docs/DEVIATIONS.md: key, when, corosync, Gatun, reason. */
     private static final Pattern ROW =
             Pattern.compile("\\| `([^`]+)` \\| after a reload \\| (absent|present) \\| (absent|present) \\| .*");
 
-    private static final long PAUSE_NS = 1_500_000_000L;
+    private static final Duration PAUSE = Duration.ofMillis(1500);
     /** Matches counters and keys with node-specific values. */
     private static final String NODE_SPECIFIC =
             "(stats\\..*|runtime\\.services\\..*[rt]x|runtime\\.members\\..*\\.join_count|nodelist\\.local_node_pos"
@@ -139,38 +138,29 @@ class KeySetTest {
             assertDifferences(Set.of(), "with clients", cluster);
             cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
             // The tool returns as soon as the local node has replied.
-            Await.until(
+            Await.untilTrue(
                     "a reload on node 2",
-                    STEP,
-                    () -> keys(cluster.engine(2), 1).contains("config.reload_in_progress (u8) = 0")
-                            ? Optional.empty()
-                            : Optional.of("not yet"),
+                    () -> keys(cluster.engine(2), 1).contains("config.reload_in_progress (u8) = 0"),
                     cluster::diagnosis);
             assertDifferences(tableAfterReload(), "after a reload", cluster);
             cluster.engine(3).kill();
-            cluster.awaitRing(List.of(1, 2), STEP);
+            cluster.awaitRing(List.of(1, 2));
             assertDifferences(tableAfterReload(), "after the end of a node", cluster);
         }
     }
 
     @Test
-    void shouldReportSchedulingPausesLikeCorosync() {
+    void shouldReportSchedulingPausesLikeCorosync() throws InterruptedException {
         try (Cluster c = new Cluster(new EngineMix("C"), ClusterSettings.QUICK, 82).start();
                 Cluster gatun = new Cluster(new EngineMix("G"), ClusterSettings.QUICK, 83).start()) {
             final List<String> keys = new ArrayList<>();
             for (final Cluster cluster : List.of(c, gatun)) {
                 final EngineUnderTest engine = cluster.engine(1);
                 engine.pause();
-                final long until = System.nanoTime() + PAUSE_NS;
-                Await.until(
-                        "a pause above the token timeout",
-                        STEP,
-                        () -> System.nanoTime() - until > 0 ? Optional.empty() : Optional.of("shorter"),
-                        cluster::diagnosis);
+                Thread.sleep(PAUSE);
                 engine.resume();
                 Await.until(
                         "a log line about the pause",
-                        STEP,
                         () -> engine.log().stream()
                                         .anyMatch(line -> line.matches(".*warning \\[MAIN  \\] "
                                                 + "Corosync main process was not scheduled \\(@\\d+\\) for \\d+\\.\\d{4} ms \\(threshold is 800\\.0000 ms\\)\\. "

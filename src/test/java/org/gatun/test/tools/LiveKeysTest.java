@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigInteger;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LiveKeysTest {
-    private static final Duration STEP = Duration.ofSeconds(30);
     private static final int OTHER = 3;
     private static final String LOAD = "300:100:1400 5:20000:100000";
 
@@ -159,7 +157,7 @@ class LiveKeysTest {
 
     private static void load(final CpgRecorderGroup group, final int times) {
         group.send(List.of(1, 2), times, LOAD);
-        group.awaitSent(List.of(1, 2), times, STEP);
+        group.awaitSent(List.of(1, 2), times);
     }
 
     /** On each node, pauses a client and sends it more data than its ring buffer holds. */
@@ -168,20 +166,17 @@ class LiveKeysTest {
             group.recorder(id).pause();
             group.send(List.of(3 - id), 3, "20:1000000:1000000");
             final EngineUnderTest engine = cluster.engine(id);
-            Await.until(
+            Await.untilTrue(
                     "a backlog on " + engine,
-                    STEP,
                     () -> engine.run("corosync-cmapctl", "-m", "stats", "stats.ipcs.service2.")
-                                    .orThrow()
-                                    .output()
-                                    .lines()
-                                    .anyMatch(line -> line.contains(".queueing ") && line.endsWith("= 1"))
-                            ? Optional.empty()
-                            : Optional.of("none"),
+                            .orThrow()
+                            .output()
+                            .lines()
+                            .anyMatch(line -> line.contains(".queueing ") && line.endsWith("= 1")),
                     cluster::diagnosis);
             sample(cluster);
             group.recorder(id).resume();
-            group.awaitSent(List.of(3 - id), 3, STEP);
+            group.awaitSent(List.of(3 - id), 3);
         }
     }
 
@@ -198,16 +193,13 @@ class LiveKeysTest {
         for (final int id : List.of(1, 2)) {
             // The token may be lost before the links are.
             final CorosyncTools tools = new CorosyncTools(cluster.engine(id));
-            Await.until(
+            Await.untilTrue(
                     "node " + id + " alone",
-                    STEP,
                     () -> cluster.status(id)
-                                            .filter(status -> status.members().size() == 1)
-                                            .isPresent()
-                                    && tools.counter("stats.knet.node" + (OTHER - id) + ".link0.connected") == 0
-                                    && tools.counter("stats.knet.node" + OTHER + ".link1.connected") == 0
-                            ? Optional.empty()
-                            : Optional.of("not yet"),
+                                    .filter(status -> status.members().size() == 1)
+                                    .isPresent()
+                            && tools.counter("stats.knet.node" + (OTHER - id) + ".link0.connected") == 0
+                            && tools.counter("stats.knet.node" + OTHER + ".link1.connected") == 0,
                     cluster::diagnosis);
         }
         sample(cluster);
@@ -222,7 +214,6 @@ class LiveKeysTest {
         cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
         Await.until(
                 "the same timers of links",
-                STEP,
                 () -> {
                     sample(cluster);
                     return timers(1).equals(timers(2)) && timers(1).contains("knet_ping_timeout=750")
@@ -234,7 +225,7 @@ class LiveKeysTest {
 
     /** Waits for a ring of the given nodes, then samples the keys. */
     private void sampleInRing(final Cluster cluster, final List<Integer> nodeIds) {
-        cluster.awaitRing(nodeIds, STEP);
+        cluster.awaitRing(nodeIds);
         sample(cluster);
     }
 

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.HostThread;
@@ -13,7 +14,6 @@ import org.gatun.test.hosts.HostThread;
 /** Runs {@code gatun metrics} on an engine's host, with an HTTP client in the same network namespace. */
 public final class MetricsServerFixture implements AutoCloseable {
     static final String ADDRESS = "http://127.0.0.1:19405";
-    private static final int TIMEOUT_MS = 20_000;
 
     private final ToolRunner.ToolProcess server;
     private final HostThread client;
@@ -37,7 +37,7 @@ public final class MetricsServerFixture implements AutoCloseable {
 
     static String read(final String address) throws IOException {
         final URLConnection connection = URI.create(address).toURL().openConnection();
-        connection.setReadTimeout(TIMEOUT_MS);
+        connection.setReadTimeout((int) Await.TIMEOUT.toMillis());
         try (InputStream content = connection.getInputStream()) {
             return new String(content.readAllBytes(), StandardCharsets.UTF_8);
         }

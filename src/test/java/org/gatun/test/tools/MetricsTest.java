@@ -3,7 +3,6 @@ package org.gatun.test.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MetricsTest {
-    private static final Duration STEP = Duration.ofSeconds(20);
     /** Matches the reports of the members, which are for the tools and are not metrics. */
     private static final String NON_METRIC_KEYS = "stats\\.engine\\.(health|journal|links)\\..*";
 
@@ -56,7 +54,6 @@ class MetricsTest {
             final MetricsServerFixture page, final EngineUnderTest engine, final String sample, final Cluster cluster) {
         Await.until(
                 sample + " beside " + engine,
-                STEP,
                 () -> {
                     final String text = page.text("/metrics");
                     return text.contains("\n" + sample + "\n") ? Optional.empty() : Optional.of(text);
@@ -68,7 +65,6 @@ class MetricsTest {
     private static void assertResponsesAreCached(final MetricsServerFixture page, final Cluster cluster) {
         Await.until(
                 "two responses from one cached reading",
-                STEP,
                 () -> {
                     final String text = page.text("/metrics");
                     return text.equals(page.text("/metrics")) ? Optional.empty() : Optional.of(text);
@@ -103,7 +99,7 @@ class MetricsTest {
                     awaitUp(page, engine, 0, cluster);
                     engine.resume();
                     awaitUp(page, engine, 1, cluster);
-                    cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
+                    cluster.awaitRing(List.of(1, 2));
                     final Set<String> undescribed = new TreeSet<>();
                     for (final String key : keys(engine)) {
                         final List<String> found = described.stream()
@@ -139,7 +135,7 @@ class MetricsTest {
                     awaitUp(page, engine, 0, cluster);
                     engine.start();
                     awaitUp(page, engine, 1, cluster);
-                    cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
+                    cluster.awaitRing(List.of(1, 2));
                 }
             }
         }

@@ -42,7 +42,7 @@ class NotifyTest {
             final EngineUnderTest engine = cluster.engine(1);
             // The ring forms with one link. A link that came up later might be reported by one notifier before the
             // other has started.
-            Await.until("both links", Cluster.FORMATION, () -> linkDown(engine), cluster::diagnosis);
+            Await.until("both links", () -> linkDown(engine), cluster::diagnosis);
             try (ToolRunner.ToolProcess c =
                             new ToolRunner.ToolProcess(engine, ToolRunner.Kind.C, "notifyd", "-f", "-o", "-n");
                     ToolRunner.ToolProcess gatun =
@@ -70,7 +70,7 @@ class NotifyTest {
                             "\\[notice\\] .*\\[1\\] link 1 to node 2 is now disconnected");
                 }
                 cluster.engine(2).start();
-                cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
+                cluster.awaitRing(List.of(1, 2));
                 for (final ToolRunner.ToolProcess notifier : List.of(c, gatun)) {
                     notifier.awaitMatch(
                             "\\[notice\\] .*\\[1\\] link 0 to node 2 is now operational",
@@ -90,7 +90,7 @@ class NotifyTest {
                         new EngineMix(mix), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS), 62)
                 .start()) {
             final EngineUnderTest engine = cluster.engine(1);
-            Await.until("both links", Cluster.FORMATION, () -> linkDown(engine), cluster::diagnosis);
+            Await.until("both links", () -> linkDown(engine), cluster::diagnosis);
             try (NotifydFixture c = new NotifydFixture(engine, ToolRunner.Kind.C);
                     NotifydFixture gatun = new NotifydFixture(engine, ToolRunner.Kind.GATUN)) {
                 awaitSame(c, gatun, cluster, 1, "=quorate");
@@ -108,7 +108,7 @@ class NotifyTest {
                         " 02=0 \\S+ 04=disconnected",
                         " 02=1 \\S+ 04=disconnected");
                 cluster.engine(2).start();
-                cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
+                cluster.awaitRing(List.of(1, 2));
                 awaitSame(
                         c,
                         gatun,
@@ -134,7 +134,6 @@ class NotifyTest {
             final String... suffixes) {
         Await.until(
                 "traps and signals " + List.of(suffixes),
-                Cluster.FORMATION,
                 () -> {
                     final List<String> traps = c.traps();
                     final boolean complete = Stream.of(suffixes)

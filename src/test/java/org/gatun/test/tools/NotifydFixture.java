@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CheckoutPaths;
@@ -17,7 +16,6 @@ import org.gatun.test.hosts.CheckoutPaths;
  * system bus and syslog. Not thread-safe.
  */
 final class NotifydFixture implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String SIGNAL = "signal ";
     private static final String COMMUNITY = "ring watch";
     private static final String BUS = """
@@ -79,22 +77,8 @@ final class NotifydFixture implements AutoCloseable {
                 .start());
     }
 
-    private interface Condition {
-        boolean holds() throws IOException;
-    }
-
-    private void await(final String what, final Condition condition) {
-        Await.until(
-                what,
-                TIMEOUT,
-                () -> {
-                    try {
-                        return condition.holds() ? Optional.empty() : Optional.of("not there");
-                    } catch (final IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                },
-                () -> "in " + seen);
+    private void await(final String what, final Callable<Boolean> condition) {
+        Await.untilTrue(what, condition, () -> "in " + seen);
     }
 
     private List<String> lines() throws IOException {

@@ -8,7 +8,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("full")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PrometheusTest {
-    private static final Duration STEP = Duration.ofSeconds(30);
     private static final String SERVER = "http://127.0.0.1:9090/api/v1/";
     private static final Path SHARE = CheckoutPaths.root().resolve("target/image/share");
     private static final Pattern QUERY = Pattern.compile("\"expr\": \"((?:[^\"\\\\]|\\\\.)*)\"");
@@ -86,7 +84,6 @@ class PrometheusTest {
     private static void awaitResult(final MetricsServerFixture page, final String query, final Cluster cluster) {
         Await.until(
                 "a result for " + query,
-                STEP,
                 () -> {
                     final String response =
                             page.textAt(SERVER + "query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));

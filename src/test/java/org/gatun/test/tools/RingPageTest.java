@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("busy")
 class RingPageTest {
-    private static final Duration STEP = Duration.ofSeconds(20);
     private static final String XSS_NAME = "<img/src=x/onerror=alert(1)>";
     private static final String XSS_TEXT = "&lt;img/src=x/onerror=alert(1)&gt;";
 
@@ -86,7 +84,7 @@ class RingPageTest {
             cluster.start();
             cluster.record(1, XSS_NAME);
             cluster.engine(3).kill();
-            cluster.awaitRing(List.of(1, 2), STEP);
+            cluster.awaitRing(List.of(1, 2));
             for (final int id : List.of(1, 2)) {
                 final EngineUnderTest engine = cluster.engine(id);
                 try (MetricsServerFixture page = new MetricsServerFixture(engine)) {

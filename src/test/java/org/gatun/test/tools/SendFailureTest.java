@@ -3,7 +3,6 @@ package org.gatun.test.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("full")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SendFailureTest {
-    private static final Duration STEP = Duration.ofSeconds(30);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -41,7 +39,6 @@ class SendFailureTest {
             engine.run("sh", "-c", fault).orThrow();
             Await.until(
                     "the cause in the status",
-                    STEP,
                     () -> Optional.of(engine.run(CheckoutPaths.gatun().toString(), "status")
                                     .output())
                             .filter(text -> !text.matches("(?s).*this host cannot send to [^\n]*" + cause + ".*")),

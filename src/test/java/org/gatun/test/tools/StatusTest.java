@@ -3,7 +3,6 @@ package org.gatun.test.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StatusTest {
-    private static final Duration STEP = Duration.ofSeconds(40);
 
     private static CommandRunner.Result status(final EngineUnderTest engine, final String... options) {
         return engine.run(Stream.concat(Stream.of(CheckoutPaths.gatun().toString(), "status"), Stream.of(options))
@@ -39,7 +37,6 @@ class StatusTest {
         for (final EngineUnderTest engine : engines) {
             Await.until(
                     start + " on " + engine,
-                    STEP,
                     () -> {
                         final CommandRunner.Result result = status(engine, options);
                         return result.status() == exitStatus && result.output().startsWith(start)
@@ -92,7 +89,6 @@ class StatusTest {
     private static void awaitReport(final EngineUnderTest engine, final String pattern, final String... options) {
         Await.until(
                 pattern + " on " + engine,
-                STEP,
                 () -> {
                     final String report = status(engine, options).output();
                     return report.matches("(?s)" + pattern) ? Optional.empty() : Optional.of(report);
@@ -149,7 +145,6 @@ class StatusTest {
                             + "\norders +0 +0 +1  3:\\d+\n.*");
             Await.until(
                     "the problem in a successful response from /health",
-                    STEP,
                     () -> Optional.of(exporter.text("/health")).filter(text -> !text.contains(problem)),
                     cluster::diagnosis);
         }
@@ -159,7 +154,6 @@ class StatusTest {
             final MetricsServerFixture exporter, final Cluster cluster, final String... samples) {
         Await.until(
                 String.join(", ", samples),
-                STEP,
                 () -> {
                     final String text = exporter.text("/metrics");
                     return text.lines().toList().containsAll(List.of(samples)) ? Optional.empty() : Optional.of(text);

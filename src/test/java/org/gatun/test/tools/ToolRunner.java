@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
@@ -127,7 +128,7 @@ final class ToolRunner implements AutoCloseable {
 
     /** A long-running tool process whose output is read line by line. It is killed if a wait for it takes too long. */
     static final class ToolProcess implements AutoCloseable {
-        private static final long TIMEOUT_S = 120;
+        private static final long TIMEOUT_S = 2 * Await.TIMEOUT.toSeconds();
 
         private final Process process;
         private final BufferedReader lines;

@@ -8,11 +8,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -230,7 +228,7 @@ class ToolsTest {
         engine.pause();
         final CommandRunner.Result result = engine.run(CheckoutPaths.gatun().toString(), tool);
         engine.resume();
-        cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
+        cluster.awaitRing(List.of(1, 2));
         assertEquals(1, result.status());
         assertTrue(
                 result.output().matches("(?s).*gatun " + tool + ":.* the local engine is not responding.*"),
@@ -273,7 +271,7 @@ class ToolsTest {
             c.await("Quorum:           2 Activity blocked");
             gatun.await("Quorum:           2 Activity blocked");
             cluster.engine(1).start();
-            cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
+            cluster.awaitRing(List.of(1, 2));
             c.await("Quorum:           2  ");
             gatun.await("Quorum:           2  ");
             engine.kill();
@@ -283,13 +281,9 @@ class ToolsTest {
     }
 
     private void restart(final EngineUnderTest engine) {
-        Await.until(
-                "the engine exits",
-                Duration.ofSeconds(20),
-                () -> engine.isRunning() ? Optional.of("it runs") : Optional.empty(),
-                cluster::diagnosis);
+        Await.untilTrue("the engine exits", () -> !engine.isRunning(), cluster::diagnosis);
         engine.start();
-        cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
+        cluster.awaitRing(List.of(1, 2));
     }
 
     @ParameterizedTest

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +57,6 @@ class TopTest {
                     new ToolRunner.ToolProcess(engine, List.of("script", "-qec", script, "/dev/null"))) {
                 Await.until(
                         "exit on SIGTERM",
-                        Duration.ofSeconds(60),
                         () -> {
                             final String status =
                                     engine.run("cat", end.toString()).output();

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WhyTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
-    private static final Duration STEP = Duration.ofSeconds(20);
 
     private final Cluster cluster =
             new Cluster(new EngineMix("GGC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_IPV4), 98);
@@ -40,7 +38,6 @@ class WhyTest {
     private void assertReported(final String... texts) {
         Await.until(
                 "lines with " + List.of(texts),
-                STEP,
                 () -> {
                     final String output = why(cluster.engine(1)).orThrow().output();
                     int at = 0;
@@ -60,30 +57,30 @@ class WhyTest {
         try (cluster) {
             cluster.start();
             cluster.engine(2).kill();
-            cluster.awaitRing(List.of(1, 3), STEP);
+            cluster.awaitRing(List.of(1, 3));
             assertReported("contact was lost with node2", "; node1 and node3 kept quorum; service stopped for ");
             cluster.engine(2).start();
-            cluster.awaitRing(ALL, Cluster.FORMATION);
+            cluster.awaitRing(ALL);
             assertReported(" node2 stopped without a recorded exit", " node2 started.");
             cluster.network().partition(List.of(List.of(1, 3), List.of(2)));
-            cluster.awaitRing(List.of(1, 3), STEP);
-            cluster.awaitRing(List.of(2), STEP);
+            cluster.awaitRing(List.of(1, 3));
+            cluster.awaitRing(List.of(2));
             cluster.network().heal();
-            cluster.awaitRing(ALL, Cluster.FORMATION);
+            cluster.awaitRing(ALL);
             assertReported(
                     " node2 started.",
                     "contact was lost with node2, which kept running; node1 and node3 kept quorum, node2 lost quorum",
                     " node2 joined.");
 
             cluster.engine(2).pause();
-            cluster.awaitRing(List.of(1, 3), STEP);
+            cluster.awaitRing(List.of(1, 3));
             cluster.engine(2).resume();
-            cluster.awaitRing(ALL, Cluster.FORMATION);
+            cluster.awaitRing(ALL);
             assertReported(" node2 joined.", " node2 paused for ", " node2 joined.");
             assertReported("No journal from node3: the request timed out. C corosync nodes never respond to it.");
             assertTrue(why(cluster.engine(3)).output().contains("the local engine keeps no journal"));
             cluster.engine(3).stop();
-            cluster.awaitRing(List.of(1, 2), STEP);
+            cluster.awaitRing(List.of(1, 2));
             assertReported(" node3 left cleanly; node1 and node2 kept quorum");
             final String ofNode = why(cluster.engine(2), "3").orThrow().output();
             assertTrue(ofNode.contains(" node3 left cleanly;"), ofNode);
@@ -103,7 +100,7 @@ class WhyTest {
 
             cluster.engine(1).kill();
             cluster.engine(2).start();
-            cluster.awaitRing(List.of(2), Cluster.FORMATION);
+            cluster.awaitRing(List.of(2));
             // Only the disk of node 2 knows these. Its last stop was orderly.
             final String saved = why(cluster.engine(2)).orThrow().output();
             assertTrue(

@@ -3,11 +3,8 @@ package org.gatun.test.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
@@ -26,7 +23,6 @@ class ForeignMulticastTest {
             .withTransport(ClusterTransport.UDP_MULTICAST_IPV4)
             .withTokenMs(3000);
     private static final List<Integer> BOTH = List.of(1, 2);
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Test
     void shouldKeepRingWhileForeignNodeJoinsAndLeaves() {
@@ -37,11 +33,11 @@ class ForeignMulticastTest {
                 cluster.engine(id).editConfiguration(text -> withoutNodes(text, "3"));
                 cluster.engine(id).start();
             }
-            final String ring = cluster.awaitRing(BOTH, Cluster.FORMATION);
+            final String ring = cluster.awaitRing(BOTH);
 
             foreign.start();
             for (final int id : BOTH) {
-                awaitLine(cluster, id, "Dropping multicasts from 10.77.0.3 that claim to be from node 2");
+                cluster.awaitLog(cluster.engine(id), "Dropping multicasts from 10.77.0.3 that claim to be from node 2");
             }
             final String why = cluster.engine(1)
                     .run(CheckoutPaths.gatun().toString(), "why")
@@ -51,7 +47,7 @@ class ForeignMulticastTest {
             foreign.stop();
 
             cluster.record(1, "after");
-            assertEquals(ring, cluster.awaitRing(BOTH, TIMEOUT));
+            assertEquals(ring, cluster.awaitRing(BOTH));
         }
     }
 
@@ -59,7 +55,7 @@ class ForeignMulticastTest {
     @Test
     void shouldKeepRingWhenSourceNatBegins() {
         try (Cluster cluster = Cluster.bridged(new EngineMix("GC"), SETTINGS).start()) {
-            final String ring = cluster.awaitRing(BOTH, TIMEOUT);
+            final String ring = cluster.awaitRing(BOTH);
 
             cluster.engine(2)
                     .host()
@@ -71,23 +67,13 @@ class ForeignMulticastTest {
                     .orThrow();
             cluster.record(2, "after");
 
-            awaitLine(cluster, 1, "Accepting multicasts from 10.77.0.99 that claim to be from node 2");
+            cluster.awaitLog(cluster.engine(1), "Accepting multicasts from 10.77.0.99 that claim to be from node 2");
             cluster.record(1, "after");
-            assertEquals(ring, cluster.awaitRing(BOTH, TIMEOUT));
+            assertEquals(ring, cluster.awaitRing(BOTH));
         }
     }
 
     private static String withoutNodes(final String configuration, final String idPattern) {
         return configuration.replaceAll("(?s) *node \\{\\s*nodeid: " + idPattern + "\n.*?}\n", "");
-    }
-
-    private static void awaitLine(final Cluster cluster, final int nodeId, final String text) {
-        Await.until(
-                "node " + nodeId + " logs: " + text,
-                TIMEOUT,
-                () -> cluster.engine(nodeId).log().stream().anyMatch(line -> line.contains(text))
-                        ? Optional.empty()
-                        : Optional.of("not logged"),
-                cluster::diagnosis);
     }
 }

@@ -3,7 +3,6 @@ package org.gatun.test.transport;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +28,6 @@ import org.gatun.test.hosts.Host;
  * thread-safe.
  */
 final class HostTransport implements AutoCloseable, TransportListener {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final List<byte[]> frames = new ArrayList<>();
     private final List<Boolean> reports = new ArrayList<>();
@@ -74,7 +72,6 @@ final class HostTransport implements AutoCloseable, TransportListener {
     void await(final String what, final Supplier<Boolean> wanted) {
         Await.until(
                 what,
-                TIMEOUT,
                 () -> onHost(() -> {
                     transport.doWork(System.nanoTime());
                     while (transport.receive(0, System.nanoTime()) > 0) {

@@ -1,10 +1,10 @@
 package org.gatun.test.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("interop")
 class InterfaceChangeTest {
     private static final List<Integer> NODES = List.of(1, 2);
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int INDEX = 77;
 
     @ParameterizedTest
@@ -31,7 +30,7 @@ class InterfaceChangeTest {
         // The timeouts are so long that only the interface check can restore the traffic.
         try (Cluster cluster = create(transport, mix, 60_000).start();
                 CpgRecorderGroup group = new CpgRecorderGroup(cluster, "interface").join(NODES)) {
-            final String ring = cluster.awaitRing(NODES, TIMEOUT);
+            final String ring = cluster.awaitRing(NODES);
             final Host host = cluster.engine(2).host();
             // The second time, only the lost group membership shows that the interface is a new one.
             for (int round = 1; round <= 2; round++) {
@@ -39,11 +38,9 @@ class InterfaceChangeTest {
                 cluster.bridge().recreateInterface(host, INDEX);
                 addLinkLocalAddress(host, "eth0");
                 cluster.engine(2).resume();
-                group.send(NODES, round, "3:1:100");
-                group.awaitSent(NODES, round, TIMEOUT);
-                group.mark("round" + round);
+                assertTrafficReturns(group, round);
             }
-            assertEquals(ring, cluster.awaitRing(NODES, TIMEOUT));
+            assertEquals(ring, cluster.awaitRing(NODES));
         }
     }
 
@@ -53,17 +50,22 @@ class InterfaceChangeTest {
         try (Cluster cluster = create(ClusterTransport.UDP_MULTICAST_IPV4, "GG", 60_000)) {
             final Host host = cluster.engine(2).host();
             labelAddress(host);
-            cluster.start().awaitRing(NODES, TIMEOUT);
+            cluster.start().awaitRing(NODES);
             try (CpgRecorderGroup group = new CpgRecorderGroup(cluster, "label").join(NODES)) {
                 cluster.engine(2).pause();
                 cluster.bridge().recreateInterface(host, INDEX);
                 labelAddress(host);
                 cluster.engine(2).resume();
-                group.send(NODES, 1, "3:1:100");
-                group.awaitSent(NODES, 1, TIMEOUT);
-                group.mark("recreated");
+                assertTrafficReturns(group, 1);
             }
         }
+    }
+
+    /** Asserts that messages flow again well before the token timeout of a minute. */
+    private static void assertTrafficReturns(final CpgRecorderGroup group, final int round) {
+        group.send(NODES, round, "3:1:100");
+        group.awaitSent(NODES, round, Duration.ofSeconds(20));
+        assertTimeout(Duration.ofSeconds(30), () -> group.mark("round" + round));
     }
 
     private static void labelAddress(final Host host) {
@@ -86,27 +88,26 @@ class InterfaceChangeTest {
         try (Cluster cluster = create(transport, mix, 1000).start()) {
             final Host host = cluster.engine(2).host();
             host.setInterfaceUp(false);
-            cluster.awaitRing(List.of(2), TIMEOUT);
+            cluster.awaitRing(List.of(2));
             cluster.bridge().recreateInterface(host, INDEX);
             // Duplicate address detection keeps this address tentative for a second or more.
             host.run("ip", "address", "add", linkLocalAddress(host), "dev", "eth0")
                     .orThrow();
-            cluster.awaitRing(NODES, TIMEOUT);
+            cluster.awaitRing(NODES);
 
             host.setInterfaceUp(false);
-            cluster.awaitRing(List.of(2), TIMEOUT);
+            cluster.awaitRing(List.of(2));
             host.run("ip", "link", "set", "eth0", "name", "renamed").orThrow();
             host.run("ip", "link", "set", "renamed", "up").orThrow();
             addLinkLocalAddress(host, "renamed");
-            cluster.awaitRing(NODES, TIMEOUT);
+            cluster.awaitRing(NODES);
 
             // An engine with libknet sends no exit notice.
             if (!mix.contains("L")) {
                 cluster.engine(2).kill();
-                Await.until(
+                Await.untilTrue(
                         "the exit notice over the new interface",
-                        TIMEOUT,
-                        () -> cluster.engine(1).logged("member-exited") > 0 ? Optional.empty() : Optional.of("none"),
+                        () -> cluster.engine(1).logged("member-exited") > 0,
                         cluster::diagnosis);
             }
         }

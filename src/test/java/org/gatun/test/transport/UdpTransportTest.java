@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -80,7 +79,6 @@ class UdpTransportTest {
                 ours.await("a frame of node 1", () -> ours.frames().stream().anyMatch(f -> isFrameOf(f, 1)));
                 Await.until(
                         "C counts 100 of our frames",
-                        Duration.ofSeconds(20),
                         () -> {
                             for (int i = 0; i < 20; i++) {
                                 ours.multicast(holdCancel());

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.CPrograms;
-import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CommandRunner;
@@ -213,7 +212,6 @@ class DeviceProgramTest {
     private static void awaitViews(final VoteCluster ring, final QuorumToolStatus... views) {
         Await.until(
                 List.of(views).toString(),
-                Cluster.FORMATION,
                 () -> {
                     runDevice(ring.engine(1), "poll disk 1");
                     for (int id = 1; id <= views.length; id++) {

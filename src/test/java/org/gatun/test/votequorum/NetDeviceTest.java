@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.gatun.test.engines.AuxiliaryDaemon;
 import org.gatun.test.engines.Await;
-import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
@@ -56,7 +55,6 @@ class NetDeviceTest {
     private void device(final VoteCluster ring, final int node) {
         Await.until(
                 "node " + node + " responds",
-                Cluster.FORMATION,
                 () -> {
                     final CommandRunner.Result result =
                             ring.engine(node).run("corosync-cmapctl", "-g", "totem.version");
@@ -116,7 +114,6 @@ class NetDeviceTest {
     private static void awaitStatus(final VoteCluster ring, final AuxiliaryDaemon device, final String phrase) {
         Await.until(
                 phrase,
-                Cluster.FORMATION,
                 () -> Optional.of(device.run(CheckoutPaths.gatun().toString(), "status")
                                 .output())
                         .filter(text -> !text.contains(phrase)),

@@ -3,7 +3,6 @@ package org.gatun.test.votequorum;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -143,7 +142,6 @@ class QuorumComparisonTest {
         private int awaitStart(final EngineUnderTest engine) {
             Await.until(
                     engine + " joins or exits",
-                    Cluster.FORMATION,
                     () -> !engine.isRunning() || hasMembers(engine, running + 1)
                             ? Optional.empty()
                             : Optional.of("it is starting"),
@@ -198,7 +196,6 @@ class QuorumComparisonTest {
             final int[] agreements = {0};
             Await.until(
                     "both rings report the same",
-                    Duration.ofSeconds(20),
                     () -> {
                         final Optional<String> difference = difference();
                         agreements[0] = difference.isEmpty() ? agreements[0] + 1 : 0;

@@ -2,8 +2,6 @@ package org.gatun.test.votequorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.EngineMix;
@@ -38,11 +36,7 @@ class StartRefusalTest {
             ring.start("1 2");
             for (int id = 1; id <= 2; id++) {
                 final EngineUnderTest engine = ring.engine(id);
-                Await.until(
-                        engine + " ends",
-                        Duration.ofSeconds(20),
-                        () -> engine.isRunning() ? Optional.of("it runs") : Optional.empty(),
-                        ring::diagnosis);
+                Await.untilTrue(engine + " ends", () -> !engine.isRunning(), ring::diagnosis);
                 assertEquals(SERVICE_FAILED, engine.exitStatus(), ring::diagnosis);
             }
         }

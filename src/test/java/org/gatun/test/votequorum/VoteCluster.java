@@ -121,7 +121,7 @@ final class VoteCluster implements AutoCloseable {
             throw new AssertionError(
                     "expected to live: " + expected.keySet() + ", live: " + live + "\n" + cluster.diagnosis());
         }
-        Await.until(cluster.mix() + ": " + rings, Cluster.FORMATION, () -> difference(expected), cluster::diagnosis);
+        Await.until(cluster.mix() + ": " + rings, () -> difference(expected), cluster::diagnosis);
         return this;
     }
 
