@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the low-latency path of the Java client, and the places where it runs, from separate processes. */
 @Tag("busy")
 class ClientPathTest extends MixedRing {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private JavaProgram start(final EngineKind kind, final Class<?> main, final List<String> command) {
         return new JavaProgram(cluster().engine(node(kind)), main, command, cluster()::diagnosis);
@@ -34,7 +33,7 @@ class ClientPathTest extends MixedRing {
 
     private String result(final EngineKind kind, final List<String> command) {
         try (JavaProgram program = start(kind, ClientScenario.class, command)) {
-            return program.await("result ", TIMEOUT).substring("result ".length());
+            return program.await("result ").substring("result ".length());
         }
     }
 
@@ -42,7 +41,7 @@ class ClientPathTest extends MixedRing {
     @EnumSource
     void shouldRunTheLowLatencyExample(final EngineKind kind) {
         try (JavaProgram program = start(kind, LowLatency.class, JavaPrograms.command(LowLatency.class, "200"))) {
-            assertTrue(program.await("p50 ", TIMEOUT).matches("p50 [1-9][0-9]* ns, p99 [1-9][0-9]* ns"));
+            assertTrue(program.await("p50 ").matches("p50 [1-9][0-9]* ns, p99 [1-9][0-9]* ns"));
         }
     }
 
@@ -69,7 +68,7 @@ class ClientPathTest extends MixedRing {
             // Closing the program sends it SIGKILL.
             try (JavaProgram program =
                     start(kind, ClientScenario.class, JavaPrograms.command(ClientScenario.class, "claim", "daemon"))) {
-                program.await("result claimed", TIMEOUT);
+                program.await("result claimed");
                 await("the committed message", poll, () -> events.contains("committed"));
             }
             await("the departure", poll, () -> events.getLast().equals("members 1"));

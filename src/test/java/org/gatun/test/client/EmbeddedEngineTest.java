@@ -6,15 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.gatun.Gatun;
 import org.gatun.Group;
 import org.gatun.Member;
@@ -39,18 +36,9 @@ import org.junit.jupiter.api.Timeout;
 /** Tests engines that are embedded in a Java application. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EmbeddedEngineTest {
-    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
     private static final ClusterSettings ENCRYPTED = ClusterSettings.QUICK
             .withTransport(ClusterTransport.KNET_IPV4)
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
-
-    private static void await(final Cluster cluster, final String what, final BooleanSupplier condition) {
-        Await.until(
-                what,
-                WAIT_TIMEOUT,
-                () -> condition.getAsBoolean() ? Optional.empty() : Optional.of("not yet"),
-                cluster::diagnosis);
-    }
 
     /**
      * Returns a builder equivalent to the cluster's configuration file. In the file, the terminating NUL is part of the
@@ -109,29 +97,29 @@ class EmbeddedEngineTest {
                     Group group = gatun.join(
                             "mixed", (from, message) -> messages.add(from.nodeId() + ": " + UTF_8.decode(message)))) {
                 gatun.quorum().await();
-                await(cluster, "both are members", () -> group.view().members().size() == 2);
+                Await.untilTrue("both are members", () -> group.view().members().size() == 2, cluster::diagnosis);
                 // C corosync must pass over this message and deliver the next.
                 sendToAllMailboxes(gatun);
                 group.send("\u0001gatun-mark java");
-                peer.await("end start n=0", WAIT_TIMEOUT);
+                peer.await("end start n=0");
                 peer.command("mark c");
-                await(
-                        cluster,
+                Await.untilTrue(
                         "the messages of both",
                         () -> List.of("1: \u0001gatun-mark java", "2: \u0001gatun-mark c")
-                                .equals(messages));
+                                .equals(messages),
+                        cluster::diagnosis);
                 // The embedded engine also serves the C tools on its host.
                 assertEquals(
                         cluster.status(2).map(QuorumStatus::ringId),
                         cluster.status(1).map(QuorumStatus::ringId));
             }
-            peer.await("conf c n=0 members=2 ", WAIT_TIMEOUT);
-            await(
-                    cluster,
+            peer.await("conf c n=0 members=2 ");
+            Await.untilTrue(
                     "the peer is alone",
                     () -> cluster.status(2)
                             .filter(status -> status.members().equals(Set.of(2)))
-                            .isPresent());
+                            .isPresent(),
+                    cluster::diagnosis);
         }
     }
 

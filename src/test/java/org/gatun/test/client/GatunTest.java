@@ -30,7 +30,6 @@ import org.gatun.Votes;
 import org.gatun.examples.Chat;
 import org.gatun.ipc.api.CsError;
 import org.gatun.test.engines.Await;
-import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.CpgRecorderProcess;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.EngineUnderTest;
@@ -41,7 +40,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the {@link org.gatun} API against both engines, together with group members that use libcpg. */
 class GatunTest extends MixedRing {
-    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
 
     private Gatun connect(final int nodeId) {
         return open(nodeId, () -> Gatun.builder().endpoint(ENDPOINT).connect());
@@ -57,7 +55,6 @@ class GatunTest extends MixedRing {
     private void await(final String what, final Supplier<Object> expected, final Supplier<Object> found) {
         Await.until(
                 what,
-                WAIT_TIMEOUT,
                 () -> expected.get().equals(found.get())
                         ? Optional.empty()
                         : Optional.of("expected " + expected.get() + "\nfound " + found.get()),
@@ -92,20 +89,19 @@ class GatunTest extends MixedRing {
         final EngineUnderTest engine = cluster().engine(node(kind));
         final int peerNode = other(engine.nodeId());
         try (JavaProgram chat = new JavaProgram(engine, Chat.class, cluster()::diagnosis)) {
-            final String first = chat.await("now ", WAIT_TIMEOUT);
+            final String first = chat.await("now ");
             final String self = first.substring("now [".length(), first.indexOf(']'));
             assertEquals("now [" + self + "], left []", first);
-            assertEquals(self + ": hello", chat.await(self, WAIT_TIMEOUT));
+            assertEquals(self + ": hello", chat.await(self));
             final CpgRecorderProcess peer = cluster().record(peerNode, "chat");
             final String member =
                     peerNode + "/" + peer.reports("ready ").getFirst().replaceAll(".*pid=", "");
             chat.await(
-                    "now [" + (peerNode < engine.nodeId() ? member + ", " + self : self + ", " + member) + "], left []",
-                    WAIT_TIMEOUT);
+                    "now [" + (peerNode < engine.nodeId() ? member + ", " + self : self + ", " + member) + "], left []");
             peer.command("mark of a C program");
-            assertTrue(chat.await(member + ": ", WAIT_TIMEOUT).endsWith("of a C program"));
+            assertTrue(chat.await(member + ": ").endsWith("of a C program"));
             peer.close();
-            chat.await("now [" + self + "], left [" + member + "]", WAIT_TIMEOUT);
+            chat.await("now [" + self + "], left [" + member + "]");
         }
     }
 
@@ -130,7 +126,7 @@ class GatunTest extends MixedRing {
             Arrays.fill(large, (byte) 7);
             group1.send(large);
             for (final Thread sender : senders) {
-                assertTrue(sender.join(WAIT_TIMEOUT));
+                assertTrue(sender.join(Await.TIMEOUT));
             }
             await("all messages", () -> 4 * count + 1, here.messages::size);
             await("all messages of the other", () -> List.copyOf(here.messages), () -> List.copyOf(there.messages));
@@ -174,7 +170,7 @@ class GatunTest extends MixedRing {
             assertFalse(peers.view().isQuorate());
             peers.send("missed");
             engine.start();
-            cluster().awaitRing(cluster().mix().nodeIds(), Cluster.FORMATION);
+            cluster().awaitRing(cluster().mix().nodeIds());
             group.send("back");
             await(
                     "the message of the restarted node",
@@ -223,7 +219,7 @@ class GatunTest extends MixedRing {
             other.start();
             await("quorum is back", () -> List.of(false, true), () -> List.copyOf(recorded));
         }
-        cluster().awaitRing(cluster().mix().nodeIds(), Cluster.FORMATION);
+        cluster().awaitRing(cluster().mix().nodeIds());
     }
 
     @Test
@@ -236,7 +232,7 @@ class GatunTest extends MixedRing {
         gatun.close();
         final Duration taken = Duration.ofNanos(System.nanoTime() - beganNs);
         engine.resume();
-        cluster().awaitRing(cluster().mix().nodeIds(), Cluster.FORMATION);
+        cluster().awaitRing(cluster().mix().nodeIds());
         assertTrue(taken.compareTo(Duration.ofSeconds(4)) < 0, () -> "close took " + taken);
     }
 
@@ -254,7 +250,7 @@ class GatunTest extends MixedRing {
             await("the message", () -> 1, recorded.messages::size);
         }
         assertEquals(pid, engine.pid());
-        cluster().awaitRing(cluster().mix().nodeIds(), Cluster.FORMATION);
+        cluster().awaitRing(cluster().mix().nodeIds());
     }
 
     /** {@code ReplicaInteropTest} covers several replicas beside a C member. */
@@ -278,7 +274,7 @@ class GatunTest extends MixedRing {
                     }))
                     .toList();
             for (final Thread thread : threads) {
-                assertTrue(thread.join(WAIT_TIMEOUT));
+                assertTrue(thread.join(Await.TIMEOUT));
             }
             assertEquals("not a number: x", counter.submit("x"));
             assertEquals("600", counter.submit("0"));
