@@ -23,6 +23,7 @@ import org.gatun.test.engines.CpgRecorderProcess;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.ProcessUsage;
+import org.gatun.test.engines.SchedulingDelayMeter;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.tools.MetricsServerFixture;
@@ -67,7 +68,10 @@ final class FailoverRing implements AutoCloseable {
     private final List<CpgRecorderProcess> clients = new ArrayList<>();
     private final Map<Step, Integer> stepCounts = new TreeMap<>();
     private long startMs;
-    private SchedulingDelayMeter delays;
+    /** Tells the machine's pauses from those of a JVM. */
+    private final SchedulingDelayMeter delays = new SchedulingDelayMeter();
+
+    private int delaysMark;
 
     /** Creates the hosts. The consumer receives the progress and the measurements, line by line. */
     FailoverRing(final int tokenMs, final Consumer<String> report) {
@@ -121,7 +125,7 @@ final class FailoverRing implements AutoCloseable {
                 if (elapsedMs() >= progressMs) {
                     progressMs += PROGRESS_MS;
                     report.accept("%d s: longest duty cycles %s us, scheduling delay %d us"
-                            .formatted(elapsedMs() / 1000, statistic(MAX_CYCLE), delays.longestUs()));
+                            .formatted(elapsedMs() / 1000, statistic(MAX_CYCLE), delays.longestUsSince(delaysMark)));
                 }
             }
         } finally {
@@ -159,7 +163,8 @@ final class FailoverRing implements AutoCloseable {
         cluster.engines()
                 .forEach(engine -> engine.run("corosync-cmapctl", "-m", "stats", "-C", "all")
                         .orThrow());
-        delays = new SchedulingDelayMeter(cluster.engine(1));
+        RealtimePriority.raiseProcess(delays.process().pid(), false);
+        delaysMark = delays.mark();
         probes.forEach(RingProbe::takeLatenciesUs);
         startMs = RingProbe.nowMs();
         cluster.network().setFaults(link -> link.withLoss(LOSS_PERCENT / 100.0));
@@ -233,7 +238,8 @@ final class FailoverRing implements AutoCloseable {
         report.accept("longest safepoint by operation: " + safepointsUs + " us");
         report.accept("longest token gap by node, including startup: " + statistic("longest_token_gap_ms") + " ms");
         report.accept("longest delivery of a probe's message: " + deliveryUs / 1000 + " ms");
-        report.accept("longest scheduling delay of the machine at real-time priority: " + delays.longestUs() + " us");
+        report.accept("longest scheduling delay of the machine at real-time priority: "
+                + delays.longestUsSince(delaysMark) + " us");
     }
 
     /**
@@ -304,6 +310,7 @@ final class FailoverRing implements AutoCloseable {
 
     @Override
     public void close() {
+        delays.close();
         cluster.close();
     }
 }
