@@ -53,7 +53,7 @@
             <id>waiting</id>
             <goals><goal>integration-test</goal><goal>verify</goal></goals>
             <configuration>
-              <groups>(${tests.tags}) &amp; !busy &amp; !guests</groups>
+              <groups>(${tests.tags}) &amp; !busy &amp; !latency &amp; !guests</groups>
               <systemPropertyVariables>
                 <junit.jupiter.execution.parallel.config.dynamic.factor>1.5</junit.jupiter.execution.parallel.config.dynamic.factor>
               </systemPropertyVariables>
@@ -64,8 +64,20 @@
             <id>busy</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <groups>(${tests.tags}) &amp; busy &amp; !guests</groups>
+              <groups>(${tests.tags}) &amp; busy &amp; !latency &amp; !guests</groups>
               <reportNameSuffix>busy</reportNameSuffix>
+            </configuration>
+          </execution>
+          <!-- These assert how long something takes, so each has the host to itself. -->
+          <execution>
+            <id>latency</id>
+            <goals><goal>integration-test</goal></goals>
+            <configuration>
+              <groups>(${tests.tags}) &amp; latency &amp; !guests</groups>
+              <reportNameSuffix>latency</reportNameSuffix>
+              <systemPropertyVariables>
+                <junit.jupiter.execution.parallel.enabled>false</junit.jupiter.execution.parallel.enabled>
+              </systemPropertyVariables>
             </configuration>
           </execution>
           <!-- A watchdog resets a starved guest, so no other test runs beside these. They mostly wait for timeouts, and can run beside each other. -->

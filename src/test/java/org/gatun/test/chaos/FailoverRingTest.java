@@ -8,12 +8,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** A short run of {@code bin/chaos failover}. */
 @Tag("interop")
 @Tag("full")
-@Isolated("the real-time threads of other tests would pause the engines")
+@Tag("latency")
 final class FailoverRingTest {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -34,6 +34,7 @@ import org.gatun.test.engines.CpgRecorderProcess;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.JavaProgram;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -96,8 +97,8 @@ class GatunTest extends MixedRing {
             final CpgRecorderProcess peer = cluster().record(peerNode, "chat");
             final String member =
                     peerNode + "/" + peer.reports("ready ").getFirst().replaceAll(".*pid=", "");
-            chat.await(
-                    "now [" + (peerNode < engine.nodeId() ? member + ", " + self : self + ", " + member) + "], left []");
+            chat.await("now [" + (peerNode < engine.nodeId() ? member + ", " + self : self + ", " + member)
+                    + "], left []");
             peer.command("mark of a C program");
             assertTrue(chat.await(member + ": ").endsWith("of a C program"));
             peer.close();
@@ -223,6 +224,7 @@ class GatunTest extends MixedRing {
     }
 
     @Test
+    @Tag("latency")
     void shouldWaitOnlyOnceWhenClosingOnHungEngine() {
         final EngineUnderTest engine = cluster().engine(1);
         final Gatun gatun = connect(1);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients without RocksDB, whose heap of 32 MB is half the size of their store. */
 @Tag("full")
-@Tag("busy")
+@Tag("latency")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class LargeStoreTest {

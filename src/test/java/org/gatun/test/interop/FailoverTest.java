@@ -36,6 +36,7 @@ class FailoverTest {
 
     @ParameterizedTest
     @EnumSource(names = {"KNET_IPV4", "UDPU_IPV4", "UDP_MULTICAST_IPV6"})
+    @Tag("latency")
     void shouldExcludeAKilledOrStoppedEngineAtOnce(final ClusterTransport transport) {
         try (ObservedRing ring = new ObservedRing(
                 GATUN, transport == ClusterTransport.KNET_IPV4 ? ENCRYPTED : SETTINGS.withTransport(transport))) {
@@ -58,6 +59,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("latency")
     void shouldSendTheNoticeOnALinkLocalSecondLinkWhenTheFirstIsDown() {
         try (ObservedRing ring = new ObservedRing(GATUN, SETTINGS.withTransport(ClusterTransport.KNET_TWO_LINKS))) {
             for (final EngineUnderTest engine : ring.cluster().engines()) {
@@ -85,6 +87,7 @@ class FailoverTest {
 
     /** The nodes do not reload simultaneously, so each briefly finds another node's new port closed. */
     @Test
+    @Tag("latency")
     void shouldFollowAReloadAndReplaceAKilledCompanion() {
         try (ObservedRing ring = new ObservedRing(GATUN, SETTINGS)) {
             ring.restore();

@@ -64,6 +64,7 @@ class TimeoutFailoverTest {
 
     /** Watchdog fencing relies on the isolated node losing quorum by the time the others continue without it. */
     @Test
+    @Tag("latency")
     void shouldNotLeaveQuorumOnBothSidesOfARejectingFirewall() {
         try (ObservedRing ring = new ObservedRing(new EngineMix("GGG"), SETTINGS)) {
             ring.restore();

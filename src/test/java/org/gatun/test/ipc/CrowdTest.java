@@ -24,7 +24,6 @@ import org.gatun.test.engines.ProcessUsage;
 import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -33,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * clients must be served throughout, and the engine must leak no resources or memory between rounds.
  */
 @Tag("full")
-@Isolated("200 busy clients starve the processes of other tests")
+@Tag("latency")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CrowdTest {
     private static final int ALLOWED = 65_534;

@@ -21,14 +21,13 @@ import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Authorized and unauthorized local users attack one engine at the same time. A client on another node must be barely
  * affected, the membership must not change, and root's tools must still be served.
  */
 @Tag("interop")
-@Isolated("measures how long clients wait")
+@Tag("latency")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HostileHostTest {
     private static final int ALLOWED = 65_534;

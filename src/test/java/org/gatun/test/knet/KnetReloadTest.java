@@ -89,6 +89,7 @@ class KnetReloadTest {
     /** The C node switches keys within two rotations, long before Gatun has read its file. */
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = "CG")
+    @Tag("latency")
     void shouldNotLoseTheTokenWhenTheKeyChanges(final String letters) {
         final EngineMix mix = new EngineMix(letters);
         final int tokenMs = 20_000;

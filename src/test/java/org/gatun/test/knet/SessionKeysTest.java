@@ -26,6 +26,7 @@ class SessionKeysTest {
 
     @Test
     @Tag("full")
+    @Tag("latency")
     void shouldNotStallWhenRekeyingUnderLoadAndLoss() {
         final long rekeyingMs = longestGapMs(1, ring -> ring.awaitRekeys(REKEYS));
         final long referenceMs = longestGapMs(3600, ring -> {

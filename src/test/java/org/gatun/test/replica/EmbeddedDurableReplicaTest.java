@@ -309,6 +309,7 @@ class EmbeddedDurableReplicaTest {
     }
 
     @Test
+    @Tag("latency")
     void shouldNotStallWritesDuringCompactionOrTransferOfALargeState() {
         final List<Megabytes> machines = initialize(Megabytes::new).subList(0, 2);
         submit(1, "" + LARGE_STATE_MB);

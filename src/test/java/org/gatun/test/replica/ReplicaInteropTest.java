@@ -75,6 +75,7 @@ class ReplicaInteropTest {
     }
 
     @Test
+    @Tag("latency")
     void shouldTransferAndCommitWithDatagramsOverUdpu() {
         shouldTransferAndCommitWithDatagrams("GGC", ClusterTransport.UDPU_IPV4);
     }
@@ -83,6 +84,7 @@ class ReplicaInteropTest {
     @Tag("full")
     @ParameterizedTest
     @CsvSource({"GGC, UDP_MULTICAST_IPV4", "LLC, KNET_IPV4", "GLC, KNET_IPV4"})
+    @Tag("latency")
     void shouldTransferAndCommitWithDatagrams(final String mix, final ClusterTransport transport) {
         final byte[] state = new byte[STATE_BYTES];
         new Random(1).nextBytes(state);
