@@ -2,6 +2,7 @@ package org.gatun.sim;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.gatun.sim.plan.ClusterPlan;
@@ -38,6 +39,13 @@ public final class SimCommand implements Callable<Integer> {
 
     @Option(names = "--minutes", paramLabel = "N", description = "Keeps running consecutive seeds for N minutes.")
     private double minutes;
+
+    @Option(
+            names = "--time-limit",
+            paramLabel = "SECONDS",
+            description = "A seed fails if it runs for longer than this in wall-clock time. Shrinking a failed run"
+                    + " stops after the same time. Default: ${DEFAULT-VALUE}.")
+    private int timeLimitS = SimRunner.DEFAULT_TIME_LIMIT_S;
 
     @Option(
             names = "--safety",
@@ -148,9 +156,9 @@ public final class SimCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (threads < 1 || seeds < 1 || minutes < 0) {
+        if (threads < 1 || seeds < 1 || timeLimitS < 1 || minutes < 0) {
             throw new ParameterException(
-                    spec.commandLine(), "--threads and --seeds must be at least 1, --minutes at least 0");
+                    spec.commandLine(), "--threads, --seeds and --time-limit must be at least 1, --minutes at least 0");
         }
         if (sizes.stream().anyMatch(nodes -> nodes < 3 || nodes > NODES_MAX)) {
             throw new ParameterException(spec.commandLine(), "--scale requires 3 to " + NODES_MAX + " nodes");
@@ -197,8 +205,9 @@ public final class SimCommand implements Callable<Integer> {
         runner.traces = traces;
         runner.diagrams = diagrams;
         runner.faults = faults;
+        runner.timeLimit = Duration.ofSeconds(timeLimitS);
         final SimSummary summary = runner.run(seed, seeds, endNs, threads);
-        if (diagram != null) {
+        if (diagram != null && !runner.hasTimedOut(seed)) {
             runner.draw(seed, diagram);
         }
         return summary.failed.isEmpty() ? 0 : 1;

@@ -4,11 +4,20 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,9 +33,12 @@ import org.gatun.sim.run.SimResult;
 
 /**
  * Plays the scenarios of consecutive seeds on a thread pool and aggregates the results. It prints each failure with the
- * command that replays it, shrinks the schedule of the first one, and prints progress once a minute.
+ * command that replays it, shrinks the schedule of the first one, and prints progress once a minute. A seed that exceeds
+ * the time limit is a failure too.
  */
 final class SimRunner {
+    static final int DEFAULT_TIME_LIMIT_S = 300;
+    private static final int STACK_FRAMES = 12;
     private static final long PROGRESS_INTERVAL_NS = 60_000_000_000L;
 
     /** Where to write the traces of failed runs, one directory per seed, or {@code null}. */
@@ -35,14 +47,18 @@ final class SimRunner {
     Path diagrams;
     /** The indices of the only faults to inject, or {@code null} for all. */
     List<Integer> faults;
+    /** The wall-clock time that the run of one seed may take. Shrinking a failure may take as long again. */
+    Duration timeLimit = Duration.ofSeconds(DEFAULT_TIME_LIMIT_S);
 
     private final LongFunction<Scenario> scenarios;
     private final String options;
     private final PrintStream out;
     private final SimSummary summary = new SimSummary();
+    private final Set<Long> timedOut = new HashSet<>();
     private long lastProgressNs = System.nanoTime();
+    private boolean hasShrunk;
 
-    private SimRunner(final LongFunction<Scenario> scenarios, final String options, final PrintStream out) {
+    SimRunner(final LongFunction<Scenario> scenarios, final String options, final PrintStream out) {
         this.scenarios = scenarios;
         this.options = options;
         this.out = out;
@@ -93,7 +109,11 @@ final class SimRunner {
                     n < seeds || System.nanoTime() - endNs < 0;
                     n = next.getAndIncrement()) {
                 final Scenario scenario = scenarios.apply(firstSeed + n);
-                add(scenario, scenario.run(this::injects));
+                try {
+                    add(scenario, runWithin(timeLimit.toNanos(), scenario, this::injects));
+                } catch (final TimeoutException e) {
+                    addTimeout(scenario, e);
+                }
             }
         };
         try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
@@ -104,6 +124,38 @@ final class SimRunner {
         }
         out.print(summary);
         return summary;
+    }
+
+    /**
+     * Runs a scenario on a thread of its own, so that the limit also holds if an engine or a checker never returns.
+     *
+     * @throws TimeoutException with the stack of that thread as its message. The thread is interrupted, which stops it at
+     *     the next simulated event
+     */
+    private static SimResult runWithin(final long limitNs, final Scenario scenario, final IntPredicate injects)
+            throws TimeoutException {
+        final FutureTask<SimResult> run = new FutureTask<>(() -> scenario.run(injects));
+        final Thread thread = Thread.ofPlatform()
+                .daemon()
+                .name("seed-" + scenario.plan().seed)
+                .start(run);
+        try {
+            return run.get(limitNs, TimeUnit.NANOSECONDS);
+        } catch (final TimeoutException e) {
+            throw new TimeoutException(Arrays.stream(thread.getStackTrace())
+                    .limit(STACK_FRAMES)
+                    .map(frame -> "\n    at " + frame)
+                    .collect(Collectors.joining()));
+        } catch (final ExecutionException | InterruptedException e) {
+            throw new IllegalStateException("the run of seed " + scenario.plan().seed + " has no result", e);
+        } finally {
+            run.cancel(true);
+        }
+    }
+
+    /** Returns whether a seed has exceeded the time limit. */
+    synchronized boolean hasTimedOut(final long seed) {
+        return timedOut.contains(seed);
     }
 
     /** Writes the diagram of a seed's random run, and returns its absolute path. */
@@ -125,9 +177,7 @@ final class SimRunner {
             return;
         }
         final long seed = scenario.plan().seed;
-        final String command = "bin/gatun sim" + options + " --seed=" + seed;
-        out.println("failed: " + command + (faults == null ? "" : faultsOption(faults)) + "    # " + scenario.plan());
-        out.println(result.failure());
+        printFailure(scenario, result.failure());
         try {
             if (traces != null) {
                 result.cluster().trace().appendTo(traces.resolve(Long.toString(seed)));
@@ -138,13 +188,46 @@ final class SimRunner {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (faults == null && summary.failed.size() == 1) {
-            final List<Integer> minimal = scenario.shrink(result.cause());
-            final List<Fault> all = scenario.faults();
-            out.println("shrunk to " + minimal.size() + " of " + all.size() + " faults: " + command
-                    + faultsOption(minimal));
-            minimal.forEach(i -> out.printf("%4d: at %d ms, %s%n", i, all.get(i).startMs(), all.get(i)));
+        if (faults == null && !hasShrunk) {
+            hasShrunk = true;
+            shrink(scenario, result.cause());
         }
+    }
+
+    private synchronized void addTimeout(final Scenario scenario, final TimeoutException timeout) {
+        timedOut.add(scenario.plan().seed);
+        summary.addTimeout(scenario.plan().seed);
+        printFailure(scenario, "exceeded the --time-limit of " + timeLimit.toSeconds() + " s" + timeout.getMessage());
+    }
+
+    private void printFailure(final Scenario scenario, final String failure) {
+        out.println("failed: " + command(scenario) + (faults == null ? "" : faultsOption(faults)) + "    # "
+                + scenario.plan());
+        out.println(failure);
+    }
+
+    private void shrink(final Scenario scenario, final String cause) {
+        final long endNs = System.nanoTime() + timeLimit.toNanos();
+        final List<Integer> kept = scenario.shrink(fewer -> {
+            final long leftNs = endNs - System.nanoTime();
+            try {
+                return leftNs > 0
+                        && cause.equals(
+                                runWithin(leftNs, scenario, fewer::contains).cause());
+            } catch (final TimeoutException e) {
+                return false;
+            }
+        });
+        final List<Fault> all = scenario.faults();
+        out.println("shrunk to " + kept.size() + " of " + all.size() + " faults"
+                + (System.nanoTime() - endNs < 0 ? "" : " when the time limit was reached") + ": " + command(scenario)
+                + faultsOption(kept));
+        kept.forEach(i -> out.printf("%4d: at %d ms, %s%n", i, all.get(i).startMs(), all.get(i)));
+    }
+
+    private String command(final Scenario scenario) {
+        return "bin/gatun sim" + options + " --seed=" + scenario.plan().seed
+                + (timeLimit.toSeconds() == DEFAULT_TIME_LIMIT_S ? "" : " --time-limit=" + timeLimit.toSeconds());
     }
 
     private static String faultsOption(final List<Integer> indices) {

@@ -71,6 +71,12 @@ final class SimSummary {
         }
     }
 
+    /** Counts a run that exceeded its time limit, and therefore has no result, as failed. */
+    void addTimeout(final long seed) {
+        runs++;
+        failed.add(seed);
+    }
+
     /** Returns the number of episodes in which an invariant's precondition held. */
     long exercised(final Invariant invariant) {
         return exercised[invariant.ordinal()];

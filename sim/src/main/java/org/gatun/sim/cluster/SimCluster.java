@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -145,17 +146,34 @@ public final class SimCluster {
         at(nowNs() + ns, action);
     }
 
-    /** Lets the given number of milliseconds pass. */
+    /**
+     * Lets the given number of milliseconds pass.
+     *
+     * @throws CancellationException if the calling thread is interrupted
+     */
     public void run(final long ms) {
-        runUntil(nowNs() + ms * MS);
+        final long endNs = nowNs() + ms * MS;
+        while (step(endNs)) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new CancellationException("interrupted at " + nowMs() + " ms");
+            }
+        }
     }
 
     /** Lets time pass until a time on the cluster's clock, and returns that of the next event or {@link Long#MAX_VALUE}. */
     public long runUntil(final long endNs) {
-        while (world.step(endNs)) {
-            observer.advanced(nowNs(), trace);
+        while (step(endNs)) {
+            continue;
         }
         return world.nextNs();
+    }
+
+    private boolean step(final long endNs) {
+        final boolean hasAdvanced = world.step(endNs);
+        if (hasAdvanced) {
+            observer.advanced(nowNs(), trace);
+        }
+        return hasAdvanced;
     }
 
     /**

@@ -3,6 +3,7 @@ package org.gatun.sim.run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
@@ -29,10 +30,10 @@ public interface Scenario {
     /**
      * Shrinks the schedule of a failing scenario by delta debugging (Zeller and Hildebrandt, 2002).
      *
-     * @param cause the {@link SimResult#cause} with which the full schedule fails
-     * @return the indices of faults that fail with the same cause, and of which no single one can be omitted
+     * @param fails returns whether the faults with the given indices fail in the same way as the full schedule
+     * @return the indices of faults that fail in that way, and of which no single one can be omitted
      */
-    default List<Integer> shrink(final String cause) {
+    default List<Integer> shrink(final Predicate<List<Integer>> fails) {
         List<Integer> kept = IntStream.range(0, faults().size()).boxed().toList();
         for (int chunk = Math.ceilDiv(kept.size(), 2); chunk > 0; ) {
             final int before = kept.size();
@@ -40,7 +41,7 @@ public interface Scenario {
             for (int end = before; end > 0; end -= chunk) {
                 final List<Integer> fewer = new ArrayList<>(kept);
                 fewer.subList(Math.max(0, end - chunk), end).clear();
-                if (cause.equals(run(fewer::contains).cause())) {
+                if (fails.test(fewer)) {
                     kept = fewer;
                 }
             }

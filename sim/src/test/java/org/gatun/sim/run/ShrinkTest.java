@@ -35,7 +35,7 @@ final class ShrinkTest {
                         List.of(briefly(FaultKind.CUT, 0))));
         final String cause = scenario.run().cause();
         assertNotNull(cause);
-        assertEquals(List.of(2), scenario.shrink(cause));
+        assertEquals(List.of(2), shrink(scenario, cause));
     }
 
     @Test
@@ -59,6 +59,11 @@ final class ShrinkTest {
                 return new SimResult(null, error, new CheckReport(), List.of(), 0);
             }
         };
-        assertEquals(List.of(3, 4, 17), scenario.shrink("all three"));
+        assertEquals(List.of(3, 4, 17), shrink(scenario, "all three"));
+    }
+
+    private static List<Integer> shrink(final Scenario scenario, final String cause) {
+        return scenario.shrink(
+                fewer -> cause.equals(scenario.run(fewer::contains).cause()));
     }
 }
