@@ -9,10 +9,26 @@ permissions:
   contents: read
 
 jobs:
-  # All tiers, with guests, packages, mutants, jcstress and soaks.
-  full:
+  # The list comes from bin/verify, so that no stage can be left out.
+  stages:
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "names=$(bin/verify --stages | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  # All tiers, with guests, packages, mutants, jcstress and soaks. Each stage has a machine of its own.
+  full:
+    needs: stages
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(needs.stages.outputs.names) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
     container:
       image: debian:12
       options: --privileged --init --shm-size=4g
@@ -26,4 +42,4 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - run: bin/verify --full
+      - run: bin/verify --full=${{ matrix.stage }}

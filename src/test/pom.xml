@@ -85,7 +85,6 @@
             <id>guests</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <includes><include>**/guests/*Test.java</include></includes>
               <groups>(${tests.tags}) &amp; guests</groups>
               <systemPropertyVariables>
                 <junit.jupiter.execution.parallel.config.dynamic.factor>2</junit.jupiter.execution.parallel.config.dynamic.factor>

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 @Tag("busy")
+@Tag("packages")
 class Aarch64Test {
     private static final Duration TIMEOUT = TimeoutFactor.scale(Duration.ofMinutes(10));
     /** Long enough for an emulated JVM on a busy machine. */

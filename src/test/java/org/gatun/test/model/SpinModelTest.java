@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Verifies each model exhaustively, and checks that Spin finds each known bug when it is switched on. */
 @Tag("full")
 @Tag("busy")
+@Tag("models")
 final class SpinModelTest {
     @TempDir
     private Path directory;

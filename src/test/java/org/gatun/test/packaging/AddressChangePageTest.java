@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Executes the address change of OPERATE.md on rings with one link, whose nodes send all the time. */
 @Tag("full")
 @Tag("busy")
+@Tag("packages")
 class AddressChangePageTest {
     private static final ClusterSettings SETTINGS = ClusterSettings.DEFAULT
             .withTransport(ClusterTransport.KNET_IPV4)
@@ -75,9 +76,7 @@ class AddressChangePageTest {
             for (final EngineUnderTest engine : cluster.engines()) {
                 await(cluster, engine, "gatun status | grep 'WARNING.*incomplete: link 0 to node .*10.77.0.11'");
                 Await.untilTrue(
-                        engine + " warns",
-                        () -> engine.logged("address-change-pending") == 1,
-                        cluster::diagnosis);
+                        engine + " warns", () -> engine.logged("address-change-pending") == 1, cluster::diagnosis);
             }
             run(first, "ip address add 10.77.0.11/24 dev eth0").orThrow();
             cluster.engines().forEach(engine -> await(cluster, engine, "gatun status"));

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("full")
 @Timeout(value = 8, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("busy")
+@Tag("packages")
 class AdministratorPagesTest {
     static final String RUNS_GATUN = "readlink /proc/$(systemctl show -P MainPID corosync)/exe | grep /lib/runtime/";
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("interop")
 @Tag("full")
 @Tag("busy")
+@Tag("packages")
 class ContainerImageTest {
     private static final Path DIRECTORY = CheckoutPaths.work("container");
     /** The cipher needs the image's OpenSSL: the engine does not start without the configured provider. */

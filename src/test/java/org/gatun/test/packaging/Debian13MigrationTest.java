@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("full")
 @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("busy")
+@Tag("packages")
 class Debian13MigrationTest {
     @Test
     void shouldMigrateClusterAndRollBack() {

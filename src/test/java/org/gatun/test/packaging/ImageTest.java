@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The image depends neither on the CPU of the build host nor on files left by earlier builds. */
 @Tag("interop")
 @Tag("busy")
+@Tag("packages")
 class ImageTest {
     private static final Path IMAGE = CheckoutPaths.gatund().getParent().getParent();
     /**

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("busy")
+@Tag("packages")
 class PackageOrderTest {
     /** Saves time: drops the JVM from Gatun's package, and all unrelated packages from dpkg's database. */
     private static final String PREPARE = """

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("busy")
+@Tag("packages")
 class PackageTest {
     private static final String UNIT = "corosync.service";
     private static final String CONFIGURATION = "/etc/corosync/corosync.conf";

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("full")
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("busy")
+@Tag("packages")
 class ReleaseArtifactsTest {
     private static final Path DIRECTORY = CheckoutPaths.work("release");
     /** Makes the host look like one without corosync to rpm. With {@code AOTMode=on}, an invalid cache is an error. */

@@ -29,6 +29,7 @@ import org.xml.sax.InputSource;
 @Tag("interop")
 @Tag("full")
 @Tag("busy")
+@Tag("packages")
 @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReleaseTest {
     private static final Path DIRECTORY = CheckoutPaths.work("signed-release");

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs {@code gatun-store@.service} on three hosts with systemd, through the procedures of OPERATE.md and the package's life. */
 @Tag("full")
 @Tag("busy")
+@Tag("packages")
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StoreServiceTest {
     private static final String HEALTHY = "gatun store status shop";

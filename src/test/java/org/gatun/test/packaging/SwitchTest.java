@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("full")
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("busy")
+@Tag("packages")
 class SwitchTest {
     private static final String C = "/usr/sbin/corosync";
     private static final String GATUN = "/usr/lib/gatun/lib/runtime/bin/corosync";

@@ -189,6 +189,7 @@ class ReplicaMutationTest {
     }
 
     @Tag("full")
+    @Tag("mutants")
     @ParameterizedTest
     @MethodSource("mutants")
     void shouldDetect(final Mutant mutant, @TempDir final Path classes) throws Exception {

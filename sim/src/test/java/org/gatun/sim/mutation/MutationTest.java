@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * seeds. Uses all CPUs.
  */
 @Tag("full")
+@Tag("mutants")
 @ExtendWith(DisableLoggingExtension.class)
 class MutationTest {
     private static final int SEEDS = Integer.getInteger("gatun.mutation.seeds", 1500);
