@@ -1,30 +1,35 @@
 package org.gatun.test.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.packaging.DocStep;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Checks that the files, commands and tests named in the documentation exist, and that its example matches the source.
- */
+/** Checks that the files, headings, commands and tests named in the documentation exist, and that its Java code is tested. */
 class DocumentationTest {
-    private static final String BEGIN = "```java\n";
-    private static final int MAIN_INDENT = 8;
-    private static final Pattern LINK = Pattern.compile("]\\(([^)#:]+)\\)");
+    private static final Pattern LINK = Pattern.compile("]\\(([^):]+)\\)");
+    private static final Pattern CODE_BLOCK = Pattern.compile("^ *```.*?^ *```", Pattern.MULTILINE | Pattern.DOTALL);
+    private static final Pattern MAIN_METHOD = Pattern.compile("(\\w+)::main");
     private static final Pattern COMMAND = Pattern.compile("(?:^|[` ])(bin/[a-z-]+(?:\\.sh)?)\\b", Pattern.MULTILINE);
     /** Matches a test name after {@code -Dtest=} or in backticks. */
     private static final Pattern TEST = Pattern.compile("(?:-D(?:it\\.)?test='?|`(?=\\w+Test`))(\\w+)");
@@ -57,8 +62,32 @@ class DocumentationTest {
     }
 
     @Test
-    void shouldLinkToFilesThatExist() throws IOException {
-        assertEquals(List.of(), violations(LINK, (page, name) -> Files.exists(page.resolveSibling(name))));
+    void shouldLinkToFilesAndHeadingsThatExist() throws IOException {
+        final Map<Path, List<String>> anchors = new HashMap<>();
+        for (final Path page : pages()) {
+            anchors.put(page, anchorsOf(page));
+        }
+        assertEquals(List.of(), violations(LINK, (page, link) -> {
+            final String[] parts = link.split("#", 2);
+            final Path target =
+                    parts[0].isEmpty() ? page : page.resolveSibling(parts[0]).normalize();
+            return parts.length == 1
+                    ? Files.exists(target)
+                    : anchors.getOrDefault(target, List.of()).contains(parts[1]);
+        }));
+    }
+
+    /** Returns the anchors that GitHub and the site derive from the headings of a page. */
+    private static List<String> anchorsOf(final Path page) throws IOException {
+        return CODE_BLOCK
+                .matcher(Files.readString(page))
+                .replaceAll("")
+                .lines()
+                .filter(line -> line.startsWith("#"))
+                .map(heading -> heading.replaceAll("^#+ |[^\\w -]", "")
+                        .replace(' ', '-')
+                        .toLowerCase(Locale.ROOT))
+                .toList();
     }
 
     @Test
@@ -97,15 +126,45 @@ class DocumentationTest {
         }
     }
 
-    /** The first Java example of a page must appear in a program that {@code ExamplesTest} runs. */
+    /**
+     * {@code GettingStartedTest} builds and runs the blocks of JAVA.md that name a file. Any other must be part of a test
+     * of the examples, or of a program that such a test runs.
+     */
     @ParameterizedTest
-    @CsvSource({"README.md, LeaderJob", "docs/LIBRARY.md, Chat"})
-    void shouldShowExampleIdenticalToTestedSource(final String file, final String name) throws IOException {
-        final String page = Files.readString(CheckoutPaths.root().resolve(file));
-        final int begin = page.indexOf(BEGIN) + BEGIN.length();
-        final String example = page.substring(begin, page.indexOf("```", begin));
-        final String program = Files.readString(
-                CheckoutPaths.root().resolve("examples/src/main/java/org/gatun/examples/" + name + ".java"));
-        assertTrue(program.contains(example.indent(MAIN_INDENT).replaceAll("(?m)^ +$", "")), example);
+    @ValueSource(strings = {"../README.md", "JAVA.md", "STORE.md", "GROUPS.md"})
+    void shouldShowOnlyTestedJavaCode(final String page) throws IOException {
+        final List<DocStep> blocks = DocStep.blocksOf(page).stream()
+                .filter(block -> block.has("java"))
+                .toList();
+        assertFalse(blocks.isEmpty());
+        final String tested = withoutIndentation(testedExamples());
+        assertEquals(
+                List.of(),
+                blocks.stream()
+                        .filter(block ->
+                                !(page.equals("JAVA.md") && block.file().isPresent()))
+                        .filter(block -> !tested.contains("\n" + withoutIndentation(block.text())))
+                        .toList());
+    }
+
+    private static String testedExamples() throws IOException {
+        final Path sources = CheckoutPaths.root().resolve("examples/src");
+        final StringBuilder text = new StringBuilder();
+        try (DirectoryStream<Path> tests =
+                Files.newDirectoryStream(sources.resolve("test/java/org/gatun/examples"), "*Test.java")) {
+            for (final Path test : tests) {
+                text.append(Files.readString(test));
+            }
+        }
+        final Set<String> programs =
+                MAIN_METHOD.matcher(text).results().map(found -> found.group(1)).collect(Collectors.toSet());
+        for (final String program : programs) {
+            text.append(Files.readString(sources.resolve("main/java/org/gatun/examples/" + program + ".java")));
+        }
+        return text.toString();
+    }
+
+    private static String withoutIndentation(final String code) {
+        return code.replaceAll("(?m)^ +", "");
     }
 }

@@ -30,6 +30,8 @@ class BomTest {
 
     @Test
     void shouldDocumentTheVersionOfRocksDbInstead() throws IOException {
-        assertEquals(find("pom.xml", "<rocksdb.version>(.*)<"), find("docs/LIBRARY.md", "rocksdbjni:([0-9.]+)`"));
+        final List<String> version = find("pom.xml", "<rocksdb.version>(.*)<");
+        assertEquals(version, find("docs/JAVA.md", "rocksdbjni(?::|</artifactId>\\s*<version>)([0-9.]+)"));
+        assertEquals(version, find("docs/GROUPS.md", "rocksdbjni:([0-9.]+)"));
     }
 }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.gatun.test.hosts.CheckoutPaths;
 
 /**
- * An executable code block of the administrator documentation: commands to run or a file to write. Tags after the
+ * An executable code block of the documentation: commands to run or a file to write. Tags after the
  * block's language, which are not rendered, control its execution:
  * <ul>
  * <li>{@code sh}: run on {@code alpha}; {@code sh beta}: on that node; {@code sh each}: on each node that has the
@@ -25,6 +25,8 @@ import org.gatun.test.hosts.CheckoutPaths;
  * sections.
  * </ul>
  *
+ * <p>{@link GettingStartedTest} selects the blocks of JAVA.md by tags of its own.
+ *
  * @param page the file name of the page
  * @param line the line at which the block starts
  * @param tags the block's language and tags
@@ -35,6 +37,13 @@ public record DocStep(String page, int line, List<String> tags, String text) {
 
     /** Returns the steps of a page in order. */
     public static List<DocStep> of(final String page) {
+        return blocksOf(page).stream()
+                .filter(step -> step.tags.getFirst().equals("sh") || step.file().isPresent())
+                .toList();
+    }
+
+    /** Returns all code blocks of a page that name a language, including those that are no steps. */
+    public static List<DocStep> blocksOf(final String page) {
         final String text;
         try {
             text = Files.readString(CheckoutPaths.root().resolve("docs").resolve(page));
@@ -42,10 +51,7 @@ public record DocStep(String page, int line, List<String> tags, String text) {
             throw new UncheckedIOException(e);
         }
         final Matcher blocks = BLOCK.matcher(text);
-        return blocks.results()
-                .map(block -> of(page, text, block))
-                .filter(step -> step.tags.getFirst().equals("sh") || step.file().isPresent())
-                .toList();
+        return blocks.results().map(block -> of(page, text, block)).toList();
     }
 
     private static DocStep of(final String page, final String text, final MatchResult block) {
@@ -60,8 +66,9 @@ public record DocStep(String page, int line, List<String> tags, String text) {
         return tags.contains(tag);
     }
 
-    Optional<String> file() {
-        return tags.stream().filter(tag -> tag.startsWith("/")).findFirst();
+    /** Returns the file whose content this block is, which may begin with {@code ~}. */
+    public Optional<String> file() {
+        return tags.stream().filter(tag -> tag.contains("/")).findFirst();
     }
 
     @Override

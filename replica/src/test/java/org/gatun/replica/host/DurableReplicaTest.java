@@ -124,7 +124,7 @@ class DurableReplicaTest {
         assertLog(1, 70);
     }
 
-    /** The bound of {@code docs/LIBRARY.md} for a small state, with commands of five times that size. */
+    /** The bound of {@code docs/GROUPS.md} for a small state, with commands of five times that size. */
     @Test
     @Tag("full")
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -201,7 +201,7 @@ class DurableReplicaTest {
                 () -> replicate(2, "log", directory(2).resolve("log"), new RecordingStateMachine()));
     }
 
-    /** The procedure of {@code docs/LIBRARY.md}. */
+    /** The procedure of {@code docs/GROUPS.md}. */
     @Test
     void shouldRestoreABackupIntoEmptyDirectories() throws IOException {
         final Duration timeout = Duration.ofSeconds(20);
