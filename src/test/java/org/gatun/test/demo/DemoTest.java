@@ -44,6 +44,6 @@ class DemoTest {
                         .count(),
                 text);
         assertTrue(text.contains("left 3 (node down)"), text);
-        assertTrue(text.contains("self-delivery on node 1"), text);
+        assertTrue(text.matches("(?s).*Round trip to\n  node2 \\(2\\) +Gatun +[1-9].*"), text);
     }
 }

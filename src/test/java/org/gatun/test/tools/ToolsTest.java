@@ -221,7 +221,7 @@ class ToolsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"adopt", "advise", "why"})
+    @ValueSource(strings = {"adopt", "advise", "latency", "why"})
     @Tag("full")
     void shouldReportHungEngine(final String tool) {
         final EngineUnderTest engine = cluster.engine(2);

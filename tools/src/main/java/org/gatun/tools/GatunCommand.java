@@ -12,6 +12,7 @@ import org.gatun.tools.admin.AdoptTool;
 import org.gatun.tools.admin.AdviseTool;
 import org.gatun.tools.admin.CheckTool;
 import org.gatun.tools.admin.ExplainTool;
+import org.gatun.tools.admin.LatencyTool;
 import org.gatun.tools.admin.MetricsTool;
 import org.gatun.tools.admin.StatusTool;
 import org.gatun.tools.admin.TopTool;
@@ -71,6 +72,7 @@ public final class GatunCommand {
             Map.entry("check", CheckTool::new),
             Map.entry("dev", DevTool::new),
             Map.entry("explain", ExplainTool::new),
+            Map.entry("latency", LatencyTool::new),
             Map.entry("metrics", MetricsTool::new),
             Map.entry("status", StatusTool::new),
             Map.entry("top", TopTool::new),

@@ -32,7 +32,12 @@ abstract class AdminTool extends Tool {
 
     /** Parses the value of an option that must be between 1 and {@code max}; see {@link #number}. */
     final long positive(final String option, final String text, final long max) {
-        return number(text, 1, max, name() + ": " + option + " must be between 1 and " + max);
+        return between(option, text, 1, max);
+    }
+
+    /** Parses the value of an option that must be between {@code min} and {@code max}; see {@link #number}. */
+    final long between(final String option, final String text, final long min, final long max) {
+        return number(text, min, max, name() + ": " + option + " must be between " + min + " and " + max);
     }
 
     /**
@@ -41,13 +46,17 @@ abstract class AdminTool extends Tool {
      * @throws CsException if the engine is not running, still starting, hung, or denies access
      */
     static EngineState readEngine() throws CsException {
-        try (EngineSnapshotReader reader =
-                new EngineSnapshotReader(endpoint(), RESPONSE_TIMEOUT, EngineSnapshotReader.Extra.ALL_KEYS)) {
+        return readEngine(EngineSnapshotReader.Extra.ALL_KEYS);
+    }
+
+    /** Same as {@link #readEngine()}, with other contents. */
+    static EngineState readEngine(final EngineSnapshotReader.Extra extra) throws CsException {
+        try (EngineSnapshotReader reader = new EngineSnapshotReader(endpoint(), RESPONSE_TIMEOUT, extra)) {
             return reader.read();
         }
     }
 
-    /** Same as {@link #readEngine}, but empty if no engine is running. */
+    /** Same as {@link #readEngine()}, but empty if no engine is running. */
     static Optional<EngineState> findEngine() throws CsException {
         try {
             return Optional.of(readEngine());

@@ -8,12 +8,15 @@ import org.gatun.client.CsException;
 import org.gatun.engine.service.journal.JournalEntry;
 import org.gatun.engine.service.journal.JournalField;
 import org.gatun.tools.check.HostPlatform;
-import org.gatun.tools.check.RingLatencyProbe;
 import org.gatun.tools.check.SurvivedGaps;
 import org.gatun.tools.check.TimeoutRecommendation;
 import org.gatun.tools.check.WatchdogLimit;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.latency.LatencyProbe;
+import org.gatun.tools.latency.LatencyResult;
+import org.gatun.tools.latency.LatencySamples;
+import org.gatun.tools.latency.ProbeSettings;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.QuorumRisk;
 import org.gatun.tools.text.Json;
@@ -47,7 +50,8 @@ public final class AdviseTool extends AdminTool {
     private boolean isJson;
     private SurvivedGaps gaps;
     private Duration observed;
-    private RingLatencyProbe.Rotations rotations;
+    private LatencySamples rotations;
+    private boolean hasMembershipChanged;
     private double localPauseMs;
     private long recordedPauseMs;
     private long recordedStallMs;
@@ -86,8 +90,14 @@ public final class AdviseTool extends AdminTool {
             output().line("Measuring for " + seconds + " s ...").flush();
         }
         final EngineState atStart = readEngine();
-        rotations = RingLatencyProbe.measure(endpoint(), seconds);
+        final LatencyResult result = LatencyProbe.measure(
+                endpoint(), ProbeSettings.alone(Duration.ofSeconds(seconds)), atStart.isGatun(), () -> {});
         final EngineState engine = findEngine().orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
+        if (result.isStalled()) {
+            throw new ToolFailure(name() + ": the ring has stalled; see gatun status");
+        }
+        rotations = result.own();
+        hasMembershipChanged = result.ringChanges() > 0;
         unseen = engine.nodes().keySet().stream()
                 .filter(id ->
                         !atStart.members().contains(id) || !engine.members().contains(id))
@@ -106,12 +116,12 @@ public final class AdviseTool extends AdminTool {
         recordedStallMs = SurvivedGaps.recordedStallMs(past);
         observed = engine.isGatun() ? Duration.ofMillis(gaps.observedMs()) : Duration.ofSeconds(seconds);
         final TimeoutRecommendation.Evidence evidence = new TimeoutRecommendation.Evidence(
-                rotations.messages() < MIN_MESSAGES ? 0 : rotations.p99Ms(),
+                rotations.count() < MIN_MESSAGES ? 0 : rotations.percentileMs(99),
                 // The probe's latency includes the pauses of this tool.
-                engine.isGatun() ? (double) gaps.longestStallMs() : rotations.maxMs(),
+                engine.isGatun() ? (double) gaps.longestStallMs() : rotations.percentileMs(100),
                 Math.max(
                         (double) Math.max(gaps.longestMs(), Math.max(recordedPauseMs, recordedStallMs)),
-                        Math.max(rotations.maxMs(), localPauseMs)));
+                        Math.max(rotations.percentileMs(100), localPauseMs)));
         final TimeoutRecommendation advice =
                 TimeoutRecommendation.of(engine.keys(), evidence, mayLower(), minTokenMs, WatchdogLimit.detect());
         if (isJson) {
@@ -161,10 +171,10 @@ public final class AdviseTool extends AdminTool {
         output().line(String.format(
                 Locale.ROOT,
                 "Ring:      median latency %.1f ms, p99 %.1f ms, max %.1f ms (%d messages, %d %s)",
-                rotations.medianMs(),
-                rotations.p99Ms(),
-                rotations.maxMs(),
-                rotations.messages(),
+                rotations.percentileMs(50),
+                rotations.percentileMs(99),
+                rotations.percentileMs(100),
+                rotations.count(),
                 engine.members().size(),
                 engine.members().size() == 1 ? "node" : "nodes"));
         output().line(String.format(
@@ -194,7 +204,7 @@ public final class AdviseTool extends AdminTool {
                     + ". Measure again when all nodes are in the ring.");
             return;
         }
-        if (rotations.membershipChanged()) {
+        if (hasMembershipChanged) {
             output().line("No proposal, because the membership changed during the measurement. Run it again.");
             return;
         }
@@ -218,11 +228,11 @@ public final class AdviseTool extends AdminTool {
 
     private Json json(final EngineState engine, final TimeoutRecommendation advice) {
         final Json measured = new Json()
-                .put("messages", rotations.messages())
-                .put("median_ms", rotations.medianMs())
-                .put("p99_ms", rotations.p99Ms())
-                .put("longest_ms", rotations.maxMs())
-                .put("membership_changed", rotations.membershipChanged())
+                .put("messages", rotations.count())
+                .put("median_ms", rotations.percentileMs(50))
+                .put("p99_ms", rotations.percentileMs(99))
+                .put("longest_ms", rotations.percentileMs(100))
+                .put("membership_changed", hasMembershipChanged)
                 .put("longest_pause_here_ms", localPauseMs)
                 .put("longest_recorded_pause_ms", recordedPauseMs)
                 .put("observed_ms", observed.toMillis())
@@ -246,7 +256,7 @@ public final class AdviseTool extends AdminTool {
                 .put("measured", measured)
                 .put("in_force", inForce)
                 .put("unseen_nodes", unseen)
-                .put("proposed", Optional.of(proposed).filter(_ -> unseen.isEmpty() && !rotations.membershipChanged()))
+                .put("proposed", Optional.of(proposed).filter(_ -> unseen.isEmpty() && !hasMembershipChanged))
                 .put("watchdog", advice.watchdog().map(WatchdogLimit::description))
                 .put("warnings", advice.warnings());
     }

@@ -17,7 +17,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.gatun.GatunException;
+import org.gatun.client.CsException;
 import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.latency.LatencyProbe;
+import org.gatun.tools.latency.LatencyReport;
+import org.gatun.tools.latency.LatencyResult;
+import org.gatun.tools.latency.ProbeSettings;
+import org.gatun.tools.observe.EngineSnapshotReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -37,8 +43,8 @@ public final class Demo implements Callable<Integer> {
 
     @Option(
             names = "--latency-seconds",
-            defaultValue = "2",
-            description = "Duration of each latency measurement. Default: ${DEFAULT-VALUE}.")
+            defaultValue = "4",
+            description = "Duration of the latency measurement. Default: ${DEFAULT-VALUE}.")
     private double latencySeconds;
 
     private final DemoConsole console = new DemoConsole();
@@ -58,7 +64,7 @@ public final class Demo implements Callable<Integer> {
             play(Path.of(home, "sbin", "gatund"), directory);
             console.print("the demo completed successfully");
             return 0;
-        } catch (final ToolFailure | GatunException | CompletionException e) {
+        } catch (final ToolFailure | GatunException | CsException | CompletionException e) {
             console.print("FAILED: %s", e.getMessage());
             for (final DemoNode node : nodes.values()) {
                 System.out.println("---- last log lines of node " + node.id() + "\n" + node.lastLogLines(25));
@@ -67,7 +73,7 @@ public final class Demo implements Callable<Integer> {
         }
     }
 
-    private void play(final Path gatund, final Path directory) throws IOException, InterruptedException {
+    private void play(final Path gatund, final Path directory) throws IOException, InterruptedException, CsException {
         final int port = freePort();
         console.print("three nodes on %s to %s, udpu, port %d", DemoNode.address(1), DemoNode.address(NODES), port);
         for (int id = 1; id <= NODES; id++) {
@@ -98,8 +104,8 @@ public final class Demo implements Callable<Integer> {
         console.print("it rejoined after %.2f s", DemoConsole.seconds(startedNs));
         exchange(3);
 
-        console.print("measuring latency, one message at a time");
-        System.out.print(LatencyProbe.measure(nodes.get(1), nodes.get(2), latencySeconds));
+        console.print("measuring latency on node 1, as gatun latency does");
+        measureLatency();
 
         console.print("stopping all nodes");
         members.values().forEach(DemoGroupMember::close);
@@ -109,6 +115,33 @@ public final class Demo implements Callable<Integer> {
             if (status != 0) {
                 throw new ToolFailure("node " + node.id() + " exited with status " + status);
             }
+        }
+    }
+
+    private void measureLatency() throws CsException {
+        final ProbeSettings settings = ProbeSettings.withPeers(
+                ProbeSettings.MAX_RATE, DELIVERY, Duration.ofMillis(Math.round(latencySeconds * 1000)));
+        final List<LatencyResult> results = nodes.values().stream()
+                .map(node -> CompletableFuture.supplyAsync(
+                        () -> probe(node, settings), Thread.ofPlatform().daemon()::start))
+                .toList()
+                .stream()
+                .map(CompletableFuture::join)
+                .toList();
+        try (EngineSnapshotReader reader =
+                new EngineSnapshotReader(nodes.get(1).endpoint(), DELIVERY, EngineSnapshotReader.Extra.NONE)) {
+            new LatencyReport(results.getFirst(), reader.read()).table().forEach(System.out::println);
+        }
+        if (!results.stream().allMatch(LatencyResult::isComplete)) {
+            throw new ToolFailure("some messages of the measurement were not delivered");
+        }
+    }
+
+    private static LatencyResult probe(final DemoNode node, final ProbeSettings settings) {
+        try {
+            return LatencyProbe.measure(node.endpoint(), settings, true, () -> {});
+        } catch (final CsException e) {
+            throw new CompletionException(e);
         }
     }
 

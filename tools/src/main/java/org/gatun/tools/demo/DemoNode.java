@@ -100,9 +100,11 @@ final class DemoNode {
 
     /** Returns a builder for connections to this node, which wait for it to start. */
     GatunBuilder client() {
-        return Gatun.builder()
-                .endpoint(IpcEndpoint.standard().withNames("", suffix))
-                .timeout(FORMATION);
+        return Gatun.builder().endpoint(endpoint()).timeout(FORMATION);
+    }
+
+    IpcEndpoint endpoint() {
+        return IpcEndpoint.standard().withNames("", suffix);
     }
 
     void start() throws IOException {
