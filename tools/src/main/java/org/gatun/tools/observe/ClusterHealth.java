@@ -40,7 +40,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
     /** Above this many consecutive gather rounds, C corosync logs that it is unable to form a cluster. */
     private static final int MAX_GATHER_ROUNDS = 3;
 
-    /** The supported envelope requires more than this many token rotations per token timeout. */
+    /** A supported network allows more than this many token rotations per token timeout. */
     private static final int MIN_ROTATIONS_PER_TIMEOUT = 8;
 
     /** The states of a monitoring plugin, in the order of their exit statuses. */

@@ -15,7 +15,7 @@ import org.gatun.engine.totem.srp.wire.Frame;
  * ring holds it. The body of a request is a u64 id, which the grant echoes.
  *
  * <p><b>Invariant.</b> At most one window, rounded up to a frame, is in flight to a member. The windows of all members
- * together occupy a port of 10 Mbit/s for at most an eighth of the token timeout: the supported envelope. That
+ * together occupy a port of 10 Mbit/s for at most an eighth of the token timeout: the slowest supported network. That
  * bound excludes the rounding, which adds up to a frame per sender. With {@code link_mode} active or rr, a grant proves
  * only that one link has drained, which may be the fastest, so the invariant does not hold for a slower one.
  * <pre>
