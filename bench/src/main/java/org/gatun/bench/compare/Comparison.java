@@ -71,6 +71,9 @@ abstract class Comparison implements Callable<Integer> {
             description = "Transport: UDPU, KNET (not encrypted), ENCRYPTED (knet with aes256 and sha256).")
     RingTransport ring = RingTransport.ENCRYPTED;
 
+    @Option(names = "--two-node", description = "Set two_node in rings of two nodes.")
+    private boolean isTwoNode;
+
     @Option(
             names = "--from",
             paramLabel = "FILE.csv",
@@ -154,8 +157,8 @@ abstract class Comparison implements Callable<Integer> {
         final String jgroups = "; JGroups without IPC or encryption"
                 + (jvmOptions.isEmpty() ? "" : ", with " + String.join(" ", jvmOptions));
         results = new Results(
-                ring.description + "; " + prepare() + "; " + rounds + " rounds; " + MachineDescription.text()
-                        + (contenders.contains(Contender.JGROUPS) ? jgroups : ""),
+                ring.description + (isTwoNode ? "; two_node" : "") + "; " + prepare() + "; " + rounds + " rounds; "
+                        + MachineDescription.text() + (contenders.contains(Contender.JGROUPS) ? jgroups : ""),
                 new ArrayList<>());
         save();
         System.out.println("writing " + csv());
@@ -174,6 +177,11 @@ abstract class Comparison implements Callable<Integer> {
             final int nodes,
             final IntFunction<Network> network) {
         final Cluster cluster = Cluster.on(network, contender.mix(nodes), settings.with(contender.totemLines()));
+        if (isTwoNode && nodes == 2) {
+            cluster.engines()
+                    .forEach(engine -> engine.editConfiguration(
+                            text -> text.replace("quorum {\n", "quorum {\n    two_node: 1\n")));
+        }
         if (contender == Contender.BASELINE) {
             // The wrapper replaces the program of the command line, and keeps its arguments.
             final String program = baselineEngine().toString();
