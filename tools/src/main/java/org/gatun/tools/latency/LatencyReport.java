@@ -140,7 +140,7 @@ public final class LatencyReport {
             if (peer.roundTrips().missing() > 0 && !result.isStalled()) {
                 notes.add(engine.label(id) + " did not reply to "
                         + peer.roundTrips().missing()
-                        + " of the requests. They count with the time that they had taken by the end.");
+                        + " of the requests. They count with the time that was spent waiting for them.");
             }
         });
         final List<Integer> absent =

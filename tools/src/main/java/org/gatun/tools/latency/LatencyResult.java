@@ -24,7 +24,7 @@ public record LatencyResult(
      */
     public record Peer(LatencySamples roundTrips, boolean isGatun, Optional<Duration> leftAfter) {}
 
-    /** Returns whether every message arrived, except for the replies of probes that left. */
+    /** Returns whether every message arrived, except for the replies of probes that exited. */
     public boolean isComplete() {
         return !isStalled && peers.values().stream().allMatch(peer -> peer.roundTrips.missing() == 0);
     }

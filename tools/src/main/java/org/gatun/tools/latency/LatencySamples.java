@@ -33,7 +33,7 @@ public final class LatencySamples {
         return histogram.getTotalCount();
     }
 
-    /** Returns the number of messages that had not arrived when the measurement ended. */
+    /** Returns the number of messages that never arrived. */
     long missing() {
         return missing;
     }

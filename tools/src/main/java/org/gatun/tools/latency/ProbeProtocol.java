@@ -335,6 +335,10 @@ final class ProbeProtocol implements CpgListener {
         peers.remove(peer);
         for (final Request request : pending.values()) {
             if (peer.equals(request.replier)) {
+                // A probe that exits owes no reply. Without these samples, the row of a failed node would look healthy.
+                if (reason == CpgReason.NODE_DOWN && request.isMeasured) {
+                    roundTrips(peer).record(nowNs - request.startNs, true);
+                }
                 request.replier = null;
             }
         }

@@ -224,6 +224,21 @@ class ProbeProtocolTest {
         assertTrue(nodes.getFirst().result.peers().get(2).leftAfter().isPresent());
     }
 
+    @Test
+    void shouldCountRequestsThatDeadNodeNeverAnswered() throws CsException {
+        final List<Node> nodes = launch(2, 200);
+        runUntil(5);
+        isStalled = true;
+        runUntil(8);
+        nodes.getLast().leave(CpgReason.NODE_DOWN);
+        isStalled = false;
+        runUntil(100);
+        final Node survivor = nodes.getFirst();
+        assertFalse(survivor.result.isComplete());
+        assertEquals(300, survivor.roundTrips(2).missing(), 60);
+        assertEquals(3000, survivor.roundTrips(2).percentileMs(100), 100);
+    }
+
     /** A stall of a fifth of the time delays a fifth of the requests, evenly by up to its length. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
