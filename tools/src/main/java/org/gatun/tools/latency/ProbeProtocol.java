@@ -291,10 +291,8 @@ final class ProbeProtocol implements CpgListener {
             }
         }
         peers.add(new Peer(nodeId, pid, senderId, nowNs));
-        if (!results.containsKey(nodeId) || nowNs < measureFromNs) {
-            results.put(
-                    nodeId, new LatencyResult.Peer(new LatencySamples(), (flags & FLAG_GATUN) != 0, Optional.empty()));
-        }
+        results.computeIfAbsent(
+                nodeId, _ -> new LatencyResult.Peer(new LatencySamples(), (flags & FLAG_GATUN) != 0, Optional.empty()));
     }
 
     private LatencySamples roundTrips(final Peer peer) {
@@ -343,9 +341,11 @@ final class ProbeProtocol implements CpgListener {
             }
         }
         pending.values().removeIf(ProbeProtocol::isDone);
-        // Probes that started together finish a moment apart. A dead node may be excluded only after the end.
-        if (reason == CpgReason.NODE_DOWN || nowNs < measureUntilNs - SECOND_NS) {
-            final Optional<Duration> after = Optional.of(Duration.ofNanos(Math.max(0, nowNs - measureFromNs)));
+        if (nowNs < measureFromNs) {
+            results.remove(peer.nodeId);
+        } else if (reason == CpgReason.NODE_DOWN || nowNs < measureUntilNs - SECOND_NS) {
+            // Probes that started together finish a moment apart. A dead node may be excluded only after the end.
+            final Optional<Duration> after = Optional.of(Duration.ofNanos(nowNs - measureFromNs));
             results.compute(peer.nodeId, (_, was) -> new LatencyResult.Peer(was.roundTrips(), was.isGatun(), after));
         }
     }

@@ -213,6 +213,17 @@ class ProbeProtocolTest {
     }
 
     @Test
+    void shouldForgetPeerThatLeavesBeforeMeasurement() throws CsException {
+        ringSize = 3;
+        final Node first = new Node(1, settings(200));
+        final Node second = new Node(2, settings(200));
+        runUntil(5);
+        second.leave(CpgReason.PROCESS_DOWN);
+        runUntil(100);
+        assertEquals(Set.of(), first.result.peers().keySet());
+    }
+
+    @Test
     void shouldReportDeadNodeThatIsExcludedAfterTheEnd() throws CsException {
         final List<Node> nodes = launch(2, 200);
         runUntil(10);
