@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.TestPrerequisite;
+import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +37,7 @@ class GettingStartedTest {
     private static final Path HOME = CheckoutPaths.work("getting-started");
     private static final List<DocStep> PAGE = DocStep.blocksOf("JAVA.md");
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
-    private static final Duration OUTPUT_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration OUTPUT_TIMEOUT = TimeoutFactor.scale(Duration.ofMinutes(2));
     private static final String PLACEHOLDER = "// Paste the example here.";
 
     /** Copies the checkout, and makes a local repository that shares the user's downloads, but no artifact of Gatun. */
