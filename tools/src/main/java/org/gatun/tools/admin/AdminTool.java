@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.gatun.client.CsException;
-import org.gatun.ipc.api.CsError;
 import org.gatun.tools.check.CheckFinding;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.Tool;
@@ -78,8 +77,10 @@ abstract class AdminTool extends Tool {
 
     @Override
     protected final String errorMessage(final CsException e) {
-        return ToolFailure.isEngineDown(e)
-                ? ClusterHealth.ENGINE_DOWN
-                : e.error() == CsError.TIMEOUT ? ClusterHealth.ENGINE_HUNG : super.errorMessage(e);
+        return switch (e.error()) {
+            case TIMEOUT -> ClusterHealth.ENGINE_HUNG;
+            case ACCESS -> ClusterHealth.ACCESS_DENIED;
+            default -> ToolFailure.isEngineDown(e) ? ClusterHealth.ENGINE_DOWN : super.errorMessage(e);
+        };
     }
 }

@@ -34,7 +34,8 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
     public static final String KEY_ROTATION_PENDING = "the change of key, cipher or hash is incomplete. "
             + "Before any node restarts, copy the key and corosync.conf to all nodes and reload again";
 
-    private static final String ACCESS_DENIED =
+    /** The description of an engine that has refused the user. */
+    public static final String ACCESS_DENIED =
             "only root and the users in /etc/corosync/uidgid.d may query the engine";
 
     /** Above this many consecutive gather rounds, C corosync logs that it is unable to form a cluster. */
