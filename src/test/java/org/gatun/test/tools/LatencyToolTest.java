@@ -19,8 +19,6 @@ import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * scheduling delays of a loaded machine.
  */
 @Tag("interop")
+@Tag("latency")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LatencyToolTest {
     private static final long DELAY_MS = 100;
@@ -39,7 +38,6 @@ class LatencyToolTest {
 
     @ParameterizedTest
     @MethodSource("mixes")
-    @Execution(ExecutionMode.CONCURRENT)
     void shouldMeasureKnownDelay(final EngineMix mix) {
         final ClusterSettings settings = ClusterSettings.DEFAULT
                 .withTransport(ClusterTransport.KNET_IPV4)
