@@ -35,8 +35,7 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
             + "Before any node restarts, copy the key and corosync.conf to all nodes and reload again";
 
     /** The description of an engine that has refused the user. */
-    public static final String ACCESS_DENIED =
-            "only root and the users in /etc/corosync/uidgid.d may query the engine";
+    public static final String ACCESS_DENIED = "only root and the users in /etc/corosync/uidgid.d may query the engine";
 
     /** Above this many consecutive gather rounds, C corosync logs that it is unable to form a cluster. */
     private static final int MAX_GATHER_ROUNDS = 3;

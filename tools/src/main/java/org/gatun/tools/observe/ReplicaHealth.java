@@ -78,7 +78,10 @@ record ReplicaHealth(int nodeId, String key, Phase phase, List<Integer> voters, 
         final boolean hasMajority = missing.isEmpty() || 2 * missing.size() < voters.size();
         final List<Problem> problems = new ArrayList<>();
         if (!missing.isEmpty()) {
-            final String text = "is not running on %s. Start it there"
+            // A replica on a node outside the ring may still be running.
+            final String text = (state.members().containsAll(missing)
+                            ? "is not running on %s. Start it there"
+                            : "is down or cut off on %s. Bring back the nodes that the ring is missing first")
                     + (isLocalRunning ? "" : ". If it is retired, run corosync-cmapctl -d " + key + " on %2$s");
             problems.add(
                     hasMajority

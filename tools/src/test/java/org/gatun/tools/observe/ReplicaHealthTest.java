@@ -85,6 +85,17 @@ final class ReplicaHealthTest {
     }
 
     @Test
+    void shouldNotClaimThatAReplicaOutsideTheRingIsDown() {
+        join("replica.a", 1);
+        join("replica.a", 2);
+        assertEquals(
+                "replica a is down or cut off on node 4. Bring back the nodes that the ring is missing first",
+                problems("replica.a", "READY voters=1,2,4 diverged= group=replica.a")
+                        .getFirst()
+                        .text());
+    }
+
+    @Test
     void shouldIgnoreKeyThatNoReplicaWrites() {
         assertEquals(List.of(), problems("replica.a.b", "READY voters=1,2,3 diverged= group=replica.a.b"));
     }
