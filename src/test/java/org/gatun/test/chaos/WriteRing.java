@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.AuxiliaryDaemon;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
@@ -90,7 +91,7 @@ final class WriteRing implements FaultRunner.Ring, AutoCloseable {
 
     private WriteHistory settle() {
         final List<Integer> lengths = unsettled().lengths();
-        final long deadlineMs = RingProbe.nowMs() + Cluster.FORMATION.toMillis();
+        final long deadlineMs = RingProbe.nowMs() + Await.TIMEOUT.toMillis();
         for (final AuxiliaryDaemon client : deviceClients) {
             while (!NetDevice.isConnected(client)) {
                 if (FaultRunner.sleepUntil(RingProbe.nowMs() + POLL_MS) >= deadlineMs) {
@@ -109,7 +110,7 @@ final class WriteRing implements FaultRunner.Ring, AutoCloseable {
                 }
             }
         }
-        throw new IllegalStateException("no write reached all nodes within " + Cluster.FORMATION.toSeconds() + " s");
+        throw new IllegalStateException("no write reached all nodes within " + Await.TIMEOUT.toSeconds() + " s");
     }
 
     /** Pauses the whole host. The writer runs whenever its engine does. */

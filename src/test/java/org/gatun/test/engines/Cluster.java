@@ -27,9 +27,6 @@ import org.gatun.test.hosts.TestPrerequisite;
  * {@link #close} tears everything down. Not thread-safe.
  */
 public final class Cluster implements AutoCloseable {
-    /** The timeout for a ring to form, including JVM startup. */
-    public static final Duration FORMATION = Await.TIMEOUT;
-
     private static final int STARTS_MAX = 4;
     private static final AtomicInteger NEXT = new AtomicInteger();
 
@@ -169,7 +166,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Waits until each of these nodes reports one ring of exactly these nodes. Returns the ring id. */
     public String awaitRing(final Collection<Integer> nodeIds) {
-        return awaitRing(nodeIds, FORMATION);
+        return awaitRing(nodeIds, Await.TIMEOUT);
     }
 
     /** Like {@link #awaitRing(Collection)}, with another timeout. */

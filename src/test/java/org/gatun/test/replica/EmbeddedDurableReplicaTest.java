@@ -37,7 +37,6 @@ import org.gatun.StateMachine;
 import org.gatun.embedded.GatunEngine;
 import org.gatun.ipc.api.CsError;
 import org.gatun.test.engines.Await;
-import org.gatun.test.engines.Cluster;
 import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -160,7 +159,7 @@ class EmbeddedDurableReplicaTest {
         IntStream.rangeClosed(1, NODES)
                 .forEach(node -> engines.add(EmbeddedReplicaTest.startEngine(port, node, NODES)));
         engines.forEach(engine -> sessions.add(engine.connect()));
-        sessions.forEach(gatun -> gatun.quorum().await(state -> state.nodeIds().size() == NODES, Cluster.FORMATION));
+        sessions.forEach(gatun -> gatun.quorum().await(state -> state.nodeIds().size() == NODES, Await.TIMEOUT));
     }
 
     @AfterEach

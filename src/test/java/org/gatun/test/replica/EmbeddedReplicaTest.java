@@ -36,7 +36,7 @@ import org.gatun.StateMachine;
 import org.gatun.embedded.GatunEngine;
 import org.gatun.embedded.GatunEngineBuilder;
 import org.gatun.ipc.api.CsError;
-import org.gatun.test.engines.Cluster;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.JavaPrograms;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.junit.jupiter.api.AfterEach;
@@ -152,7 +152,7 @@ class EmbeddedReplicaTest {
     private void startEngines(final int nodes) {
         IntStream.rangeClosed(1, nodes).forEach(node -> engines.add(startEngine(port, node, nodes)));
         engines.forEach(engine -> sessions.add(engine.connect()));
-        sessions.forEach(gatun -> gatun.quorum().await(state -> state.nodeIds().size() == nodes, Cluster.FORMATION));
+        sessions.forEach(gatun -> gatun.quorum().await(state -> state.nodeIds().size() == nodes, Await.TIMEOUT));
     }
 
     private Replica replicate(final int node) {

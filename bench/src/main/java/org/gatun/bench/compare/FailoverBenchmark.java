@@ -165,6 +165,6 @@ public final class FailoverBenchmark extends Comparison {
                 engine.start();
             }
         }
-        cluster.awaitRing(cluster.mix().nodeIds(), Cluster.FORMATION);
+        cluster.awaitRing(cluster.mix().nodeIds());
     }
 }

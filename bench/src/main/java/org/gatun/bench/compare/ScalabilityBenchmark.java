@@ -68,7 +68,7 @@ public final class ScalabilityBenchmark extends Comparison {
             engine.start();
             Await.until(
                     "a response from " + engine,
-                    Cluster.FORMATION,
+                    Await.TIMEOUT,
                     () -> cluster.status(1).isPresent() ? Optional.empty() : Optional.of("none"),
                     cluster::diagnosis);
             sleep(SETTLE_S);
