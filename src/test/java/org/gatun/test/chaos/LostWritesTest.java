@@ -33,7 +33,7 @@ final class LostWritesTest {
     private static void assertNoLoss(final long seed, final int trials, final List<Integer> sizes) {
         final StringBuffer report = new StringBuffer();
         final WriteCampaign campaign =
-                new WriteCampaign(EngineKind.GATUN, 1000, null, line -> report.append(line + "\n"));
+                new WriteCampaign(EngineKind.GATUN, 1000, List.of(), null, line -> report.append(line + "\n"));
         campaign.run(seed, trials, sizes, 1);
         assertTrue(campaign.hasPassed(), report::toString);
         assertEquals(trials, campaign.outcomes().size(), report::toString);

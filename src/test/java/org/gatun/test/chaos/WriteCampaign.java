@@ -21,6 +21,7 @@ import org.gatun.test.hosts.CheckoutPaths;
 final class WriteCampaign {
     private final EngineKind engine;
     private final int tokenMs;
+    private final List<String> totemLines;
     private final NetDevice device;
     private final Consumer<String> progress;
     private final List<Outcome> outcomes = new ArrayList<>();
@@ -38,12 +39,19 @@ final class WriteCampaign {
     /**
      * Creates a campaign that passes a line with the running totals to {@code progress} after each trial.
      *
+     * @param totemLines additional lines for the totem section
      * @param device the quorum device of each ring, or {@code null}
      */
-    WriteCampaign(final EngineKind engine, final int tokenMs, final NetDevice device, final Consumer<String> progress) {
+    WriteCampaign(
+            final EngineKind engine,
+            final int tokenMs,
+            final List<String> totemLines,
+            final NetDevice device,
+            final Consumer<String> progress) {
         this.device = device;
         this.engine = engine;
         this.tokenMs = tokenMs;
+        this.totemLines = totemLines;
         this.progress = progress;
     }
 
@@ -70,7 +78,7 @@ final class WriteCampaign {
     /** Runs trials until none is left. A ring that does not recover is replaced. */
     private void drain(final int nodes, final Queue<WriteTrial> queue) {
         while (!queue.isEmpty()) {
-            try (WriteRing ring = new WriteRing(engine, nodes, tokenMs, device)) {
+            try (WriteRing ring = new WriteRing(engine, nodes, tokenMs, totemLines, device)) {
                 synchronized (starting) {
                     ring.start();
                 }
@@ -115,13 +123,16 @@ final class WriteCampaign {
                             trial + " " + trial.faults(),
                             failure,
                             "logs: " + origin,
-                            "reproduce: bin/chaos writes --engine=%s --nodes=%d --token=%d --seed=%d --trials=1%s"
+                            "reproduce: bin/chaos writes --engine=%s --nodes=%d --token=%d --seed=%d --trials=1%s%s"
                                     .formatted(
                                             engine == EngineKind.GATUN ? "gatun" : "c",
                                             trial.nodes(),
                                             tokenMs,
                                             trial.seed(),
-                                            device == null ? "" : " --device=" + device)));
+                                            device == null ? "" : " --device=" + device,
+                                            totemLines.isEmpty()
+                                                    ? ""
+                                                    : " --totem='" + String.join(",", totemLines) + "'")));
             for (int node = 1; node <= trial.nodes(); node++) {
                 Files.write(
                         directory.resolve("writer" + node + ".txt"),

@@ -36,14 +36,20 @@ final class WriteRing implements FaultRunner.Ring, AutoCloseable {
     private final WriteHistory unsettled;
 
     /** Creates the hosts, with an arbiter unless the device is {@code null}. {@link #start} starts the engines. */
-    WriteRing(final EngineKind engine, final int nodes, final int tokenMs, final NetDevice device) {
+    WriteRing(
+            final EngineKind engine,
+            final int nodes,
+            final int tokenMs,
+            final List<String> totemLines,
+            final NetDevice device) {
         this.device = device;
         cluster = new Cluster(
                 new EngineMix(String.valueOf(engine.letter()).repeat(nodes) + (device == null ? "" : "C")),
                 ClusterSettings.DEFAULT
                         .withTransport(ClusterTransport.KNET_IPV4)
                         .withTokenMs(tokenMs)
-                        .with(List.of("token_coefficient: 0")),
+                        .with(List.of("token_coefficient: 0"))
+                        .with(totemLines),
                 0);
         runner = new FaultRunner(cluster.network(), SwitchPort.UNLIMITED, this);
         unsettled = WriteHistory.of(nodes);

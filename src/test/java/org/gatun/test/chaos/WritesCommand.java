@@ -46,6 +46,13 @@ final class WritesCommand implements Callable<Integer> {
     @Option(names = "--token", paramLabel = "MS", description = "the token timeout: ${DEFAULT-VALUE}")
     private int tokenMs = 1000;
 
+    @Option(
+            names = "--totem",
+            paramLabel = "KEY:VALUE",
+            split = ",",
+            description = "additional settings for the totem section")
+    private List<String> totemLines = List.of();
+
     @Option(names = "--jobs", paramLabel = "J", description = "run J rings of each size at a time: ${DEFAULT-VALUE}")
     private int jobs = 1;
 
@@ -67,7 +74,7 @@ final class WritesCommand implements Callable<Integer> {
                     "--trials and --jobs must be at least 1, --nodes at least " + fewest + ", and --token at least "
                             + TOKEN_MIN_MS);
         }
-        final WriteCampaign campaign = new WriteCampaign(kind, tokenMs, device, System.out::println);
+        final WriteCampaign campaign = new WriteCampaign(kind, tokenMs, totemLines, device, System.out::println);
         try {
             campaign.run(seed, trials, nodes, jobs);
         } finally {
