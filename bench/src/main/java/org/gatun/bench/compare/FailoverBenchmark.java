@@ -6,6 +6,9 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.gatun.test.engines.Cluster;
+import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.EngineKind;
+import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.BridgedNetwork;
 import picocli.CommandLine.Command;
@@ -26,6 +29,17 @@ public final class FailoverBenchmark extends Comparison {
     private static final int TOKEN_COEFFICIENT_MS = 650;
 
     private static final int PAUSE_S = 2;
+
+    /** The ping timers that C corosync derives from a short token timeout take healthy links down. */
+    private static final List<String> SHORT_TOKEN_PINGS =
+            List.of("interface {", "linknumber: 0", "knet_ping_interval: 200", "knet_ping_timeout: 2000", "}");
+
+    @Option(
+            names = "--token",
+            paramLabel = "MS",
+            description = "A short token timeout, with token_coefficient 0. Rings with C corosync also get the ping "
+                    + "timers that they then need.")
+    private Integer shortTokenMs;
 
     @Option(names = "--nodes", defaultValue = "3", paramLabel = "N", description = "Number of nodes in each ring.")
     private int nodes;
@@ -78,7 +92,24 @@ public final class FailoverBenchmark extends Comparison {
     String prepare() {
         requireEngines();
         require(nodes >= 2, "--nodes must be at least 2");
-        return nodes + " nodes, default timers, real-time priority";
+        require(tokenS() > 0, "--token must be positive");
+        require(
+                tokenS() > PAUSE_S || !events.contains(Event.PAUSE),
+                "PAUSE would exceed --token: select other --events");
+        return nodes + " nodes, " + (shortTokenMs == null ? "default timers" : "token " + shortTokenMs + " ms")
+                + ", real-time priority";
+    }
+
+    private ClusterSettings settings(final Contender contender) {
+        if (shortTokenMs == null) {
+            return ring.settings.withTokenMs(DEFAULT_TOKEN_MS);
+        }
+        final EngineMix mix = contender.mix(nodes);
+        final boolean hasCorosync = mix.nodeIds().stream().anyMatch(id -> mix.kind(id) == EngineKind.COROSYNC);
+        return ring.settings
+                .withTokenMs(shortTokenMs)
+                .with(List.of("token_coefficient: 0"))
+                .with(hasCorosync ? SHORT_TOKEN_PINGS : List.of());
     }
 
     @Override
@@ -87,8 +118,7 @@ public final class FailoverBenchmark extends Comparison {
     }
 
     private void measure(final Contender contender, final int round) {
-        final Cluster cluster = cluster(
-                contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS).withRealTime(true), nodes, BridgedNetwork::new);
+        final Cluster cluster = cluster(contender, settings(contender).withRealTime(true), nodes, BridgedNetwork::new);
         final EngineUnderTest victim = cluster.engine((round - 1) % nodes + 1);
         try (LibcpgRing measured = new LibcpgRing(cluster)) {
             final long startNs = System.nanoTime();
@@ -138,7 +168,7 @@ public final class FailoverBenchmark extends Comparison {
 
     /** Returns the effective token timeout in seconds. */
     private double tokenS() {
-        return (DEFAULT_TOKEN_MS + Math.max(0, nodes - 2) * TOKEN_COEFFICIENT_MS) / 1e3;
+        return (shortTokenMs != null ? shortTokenMs : DEFAULT_TOKEN_MS + (nodes - 2) * TOKEN_COEFFICIENT_MS) / 1e3;
     }
 
     /**
@@ -154,7 +184,7 @@ public final class FailoverBenchmark extends Comparison {
      * token timeout.
      */
     private int observationS(final Event event) {
-        return (int) (tokenS() * (event.leaves ? 10 : 3.3));
+        return (int) Math.ceil(tokenS() * (event.leaves ? 10 : 3.3));
     }
 
     /** Restarts the failed node and waits for the full ring. */
