@@ -4,11 +4,15 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /**
- * The quorum state of the local partition. When a cluster is partitioned, at most one partition is quorate, which
- * prevents split brain.
+ * The quorum state of the local partition. When a cluster is partitioned, at most one partition stays quorate, which
+ * prevents split brain. But a node that is cut off or paused reports its old state until it notices, which can be after
+ * the others have continued without it. Protect shared resources by fencing or fencing tokens.
  *
- * <p>There are two exceptions: with {@code two_node}, either node stays quorate on its own, and without a quorum
- * provider every partition is quorate. A node without a running engine is not quorate. Thread-safe.
+ * <p>Some configurations allow several quorate partitions. With {@code two_node}, either node stays quorate on its own,
+ * and without a quorum provider every partition is quorate. Lowered expected votes can have the same effect, and so can
+ * {@code last_man_standing}, {@code allow_downscale} and {@code auto_tie_breaker} after successive failures.
+ *
+ * <p>A node without a running engine is not quorate. Thread-safe.
  */
 public interface ClusterQuorum {
     /**

@@ -10,7 +10,7 @@ import org.gatun.client.CpgReason;
  * A group's membership and quorum state from one point in its message order onwards. Immutable.
  *
  * @param members the members in ascending order. All members see the same list, so in a quorate view the first can act
- *     as leader
+ *     as leader. A leader that is cut off notices only after a timeout, so two can coexist for seconds
  * @param joined the members that joined since the previous view; in this process's first view, only this process
  * @param left the members that left since the previous view. A member that was briefly in another partition is listed
  *     both here and as joined

@@ -9,8 +9,9 @@
  * libraries return. Misuse throws an {@link java.lang.IllegalStateException} or
  * {@link java.lang.IllegalArgumentException}. Expected conditions are return values: {@link org.gatun.Group#offer}
  * returns {@code false} under backpressure.
- * <li><b>Ownership:</b> a listener's arguments are either immutable or its own to keep. The caller may reuse a method's
- * arguments once the method has returned.
+ * <li><b>Ownership:</b> a listener's arguments are either immutable or its own to keep, except for the segment of a
+ * {@link org.gatun.SegmentListener}, which is valid only during the call. The caller may reuse a method's arguments once
+ * the method has returned.
  * </ul>
  *
  * <p>Applications can be tested on the simulated cluster of {@code gatun-testkit}. Latency-critical applications can use
