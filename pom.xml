@@ -227,7 +227,7 @@
                   </annotationProcessorPaths>
                   <compilerArgs combine.children="append">
                     <arg>-Xdoclint:all/protected,-missing</arg>
-                    <arg>-Xdoclint/package:org.gatun,org.gatun.client,org.gatun.coordination,org.gatun.embedded,org.gatun.testkit</arg>
+                    <arg>-Xdoclint/package:org.gatun,org.gatun.client,org.gatun.coordination,org.gatun.embedded,org.gatun.ipc.api,org.gatun.replica,org.gatun.testkit</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>

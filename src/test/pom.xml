@@ -22,6 +22,8 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId></dependency>
+    <!-- For the Javadoc of ReplicaMetrics, which bin/site builds with this class path. -->
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <testSourceDirectory>${project.basedir}/java</testSourceDirectory>
