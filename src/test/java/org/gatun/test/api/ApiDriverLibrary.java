@@ -1,5 +1,6 @@
 package org.gatun.test.api;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
+import org.gatun.test.hosts.TimeoutFactor;
 
 /**
  * The API driver's commands for one library, and its handles by name. Closed handles stay registered. Not thread-safe.
@@ -22,7 +24,8 @@ abstract class ApiDriverLibrary<H extends AutoCloseable> {
         int run(int maxEvents, int timeoutMs);
     }
 
-    private static final long TIMEOUT_S = 10;
+    private static final long TIMEOUT_S =
+            TimeoutFactor.scale(Duration.ofSeconds(10)).toSeconds();
     private static final int STEP_MS = 20;
     private static final int SHORT_MAX = 64;
     private static final int FNV_OFFSET = 0x811c9dc5;

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.gatun.client.CsException;
@@ -13,13 +14,15 @@ import org.gatun.client.SamPolicy;
 import org.gatun.ipc.api.CsError;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Signals;
+import org.gatun.test.hosts.TimeoutFactor;
 
 /**
  * The API driver's commands for libsam. A restarted C program resumes after {@code sam_register}. To do the same, this
  * driver saves its registration parameters in a file.
  */
 final class SamCalls extends ApiDriverLibrary<Sam> {
-    private static final long TIMEOUT_S = 10;
+    private static final long TIMEOUT_S =
+            TimeoutFactor.scale(Duration.ofSeconds(10)).toSeconds();
     private static final int EXPECTED_HEALTH_CHECKS = 2;
 
     private final Path registrationFile;

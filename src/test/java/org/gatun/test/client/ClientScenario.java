@@ -22,6 +22,7 @@ import org.gatun.embedded.GatunEngine;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.test.hosts.TimeoutFactor;
 
 /** The programs of {@link ClientPathTest}, selected by the first argument. The second is "daemon" or "embedded". */
 final class ClientScenario {
@@ -32,7 +33,7 @@ final class ClientScenario {
 
     private static final int MESSAGES = 500;
     private static final long IDLE_NS = 200_000_000;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = TimeoutFactor.scale(Duration.ofSeconds(10));
 
     private final MemorySegment message = Arena.ofAuto().allocate(64);
     private final ClientEndpoint endpoint;

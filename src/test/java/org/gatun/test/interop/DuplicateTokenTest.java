@@ -28,6 +28,7 @@ class DuplicateTokenTest {
     private static final int TOKEN_SEQ_OFFSET = 17;
 
     @Test
+    @Tag("latency")
     void shouldRecoverAMessageThatOnlyTheCNodeHasDelivered() throws InterruptedException {
         // Node 1 holds the token of the idle ring for 2.4 s, so the next rotation is that for its message.
         final ClusterSettings settings = ClusterSettings.DEFAULT

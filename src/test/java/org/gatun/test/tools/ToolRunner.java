@@ -219,7 +219,7 @@ final class ToolRunner implements AutoCloseable {
             final CompletableFuture<Void> deadline = startDeadline();
             try {
                 lines.lines().forEach(read::add);
-                assertTrue(process.waitFor(20, TimeUnit.SECONDS));
+                assertTrue(process.waitFor(Await.TIMEOUT));
             } catch (final InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException(e);
