@@ -331,11 +331,13 @@ final class ProbeProtocol implements CpgListener {
 
     private void remove(final Peer peer, final CpgReason reason, final long nowNs) {
         peers.remove(peer);
+        final boolean hasFailed = reason == CpgReason.NODE_DOWN;
+        final double medianNs = roundTrips(peer).percentileMs(50) * TimeUnit.MILLISECONDS.toNanos(1);
         for (final Request request : pending.values()) {
             if (peer.equals(request.replier)) {
-                // A probe that exits owes no reply. Without these samples, the row of a failed node would look healthy.
-                if (reason == CpgReason.NODE_DOWN && request.isMeasured) {
-                    roundTrips(peer).record(nowNs - request.startNs, true);
+                // A probe that exits owes no reply, but omitting the requests that are already slow would hide a stall.
+                if (request.isMeasured && (hasFailed || nowNs - request.startNs > medianNs)) {
+                    roundTrips(peer).record(nowNs - request.startNs, hasFailed);
                 }
                 request.replier = null;
             }
@@ -343,7 +345,7 @@ final class ProbeProtocol implements CpgListener {
         pending.values().removeIf(ProbeProtocol::isDone);
         if (nowNs < measureFromNs) {
             results.remove(peer.nodeId);
-        } else if (reason == CpgReason.NODE_DOWN || nowNs < measureUntilNs - SECOND_NS) {
+        } else if (hasFailed || nowNs < measureUntilNs - SECOND_NS) {
             // Probes that started together finish a moment apart. A dead node may be excluded only after the end.
             final Optional<Duration> after = Optional.of(Duration.ofNanos(nowNs - measureFromNs));
             results.compute(peer.nodeId, (_, was) -> new LatencyResult.Peer(was.roundTrips(), was.isGatun(), after));

@@ -213,6 +213,20 @@ class ProbeProtocolTest {
     }
 
     @Test
+    void shouldCountDelayedRequestsToProbeThatExits() throws CsException {
+        final List<Node> nodes = launch(2, 200);
+        runUntil(5);
+        isStalled = true;
+        runUntil(13);
+        nodes.getLast().leave(CpgReason.PROCESS_DOWN);
+        isStalled = false;
+        runUntil(100);
+        final Node node = nodes.getFirst();
+        assertEquals(node.result.own().count(), node.roundTrips(2).count(), 5);
+        assertEquals(8000, node.roundTrips(2).percentileMs(100), 100);
+    }
+
+    @Test
     void shouldForgetPeerThatLeavesBeforeMeasurement() throws CsException {
         ringSize = 3;
         final Node first = new Node(1, settings(200));
