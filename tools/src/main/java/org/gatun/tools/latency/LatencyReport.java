@@ -131,8 +131,15 @@ public final class LatencyReport {
                             + "time that they had taken by then, so the figures are too low.");
         }
         if (result.ringChanges() > 0) {
-            notes.add("The ring changed during the measurement, and the figures include that delay; see gatun why.");
+            notes.add("The ring changed during the measurement, and the figures include that delay; see "
+                    + (engine.isGatun() ? "gatun why." : "corosync's log."));
         }
+        others.stream()
+                .flatMap(id -> links(id).stream())
+                .filter(link -> link.state() == LinkReport.State.DEGRADED)
+                .forEach(link -> notes.add("Link " + link.number() + " to " + engine.label(link.nodeId())
+                        + " is degraded, with " + link.lossPercent()
+                        + "% loss. Its ping is from when that was detected; see gatun status."));
         result.peers().forEach((id, peer) -> {
             peer.leftAfter()
                     .ifPresent(after ->
@@ -151,7 +158,7 @@ public final class LatencyReport {
         if (result.lateRequests() > 0) {
             notes.add(
                     result.lateRequests() + " of " + result.own().count()
-                            + " requests were sent late, because of backpressure or a busy CPU. The figures include that wait.");
+                            + " requests were sent late, because of a stall, backpressure or a busy CPU. The figures include that wait.");
         }
         final long fewest = result.peers().values().stream()
                 .mapToLong(peer -> peer.roundTrips().count())

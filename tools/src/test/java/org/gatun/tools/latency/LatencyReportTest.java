@@ -81,6 +81,17 @@ class LatencyReportTest {
     }
 
     @Test
+    void shouldReportDegradedLink() {
+        link(2, 0, true, 8000);
+        engine.statistics().put(MemberReport.LINKS.key(1), CmapValue.ofString("2:0:DEGRADED:680:13"));
+        final List<String> notes =
+                new LatencyReport(new LatencyResult(samples(500), Map.of(), 0, 0, false), engine).notes();
+        assertEquals(
+                "Link 0 to beta (2) is degraded, with 13% loss. Its ping is from when that was detected; see gatun status.",
+                notes.getFirst());
+    }
+
+    @Test
     void shouldReportStallRingChangeLateRequestsAndTransportWithoutPings() {
         engine.settings().put("totem.transport", CmapValue.ofString("udpu"));
         final String notes = String.join(
@@ -88,6 +99,7 @@ class LatencyReportTest {
         for (final String note : List.of(
                 "The ring had stalled",
                 "The ring changed",
+                "see corosync's log",
                 "7 of 500 requests were sent late",
                 "udpu does not measure")) {
             assertTrue(notes.contains(note), notes);
