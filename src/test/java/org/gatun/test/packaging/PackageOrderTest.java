@@ -31,12 +31,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("busy")
 @Tag("packages")
 class PackageOrderTest {
-    /** Saves time: drops the JVM from Gatun's package, and all unrelated packages from dpkg's database. */
+    /**
+     * Saves time: drops the JVM from Gatun's package, and all unrelated packages from dpkg's database. Gatun's dependencies
+     * must stay, or dpkg would not run its triggers.
+     */
     private static final String PREPARE = """
         dpkg-deb -R "$0" /run/slim && rm -r /run/slim/usr/lib/gatun/lib/{runtime,*.aot,*.jar}
         dpkg-deb -Znone -b /run/slim /gatun.deb && cp "$1" /corosync.deb
         dpkg --force-depends --purge corosync-notifyd corosync
-        dpkg --status base-files libc6 >/run/status; cp /run/status /var/lib/dpkg; : >/var/lib/dpkg/triggers/File
+        dpkg --status base-files $(dpkg-deb -f "$0" Depends | sed 's/([^)]*)//g; s/,//g') >/run/status
+        cp /run/status /var/lib/dpkg; : >/var/lib/dpkg/triggers/File
         """;
 
     private static final String DATA = "/etc/corosync/{corosync.conf,authkey} /var/lib/corosync/ringid_1";
