@@ -70,26 +70,15 @@
               <reportNameSuffix>busy</reportNameSuffix>
             </configuration>
           </execution>
-          <!-- These assert how long something takes, so each has the host to itself. -->
+          <!-- Each of these has the host to itself: it asserts how long something takes, or its guests reset when they are starved. -->
           <execution>
-            <id>latency</id>
+            <id>alone</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <groups>(${tests.tags}) &amp; latency &amp; !guests</groups>
-              <reportNameSuffix>latency</reportNameSuffix>
+              <groups>(${tests.tags}) &amp; (latency | guests)</groups>
+              <reportNameSuffix>alone</reportNameSuffix>
               <systemPropertyVariables>
                 <junit.jupiter.execution.parallel.enabled>false</junit.jupiter.execution.parallel.enabled>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-          <!-- A watchdog resets a starved guest, so no other test runs beside these. They mostly wait for timeouts, and can run beside each other. -->
-          <execution>
-            <id>guests</id>
-            <goals><goal>integration-test</goal></goals>
-            <configuration>
-              <groups>(${tests.tags}) &amp; guests</groups>
-              <systemPropertyVariables>
-                <junit.jupiter.execution.parallel.config.dynamic.factor>2</junit.jupiter.execution.parallel.config.dynamic.factor>
               </systemPropertyVariables>
             </configuration>
           </execution>

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Follows each procedure of OPERATE.md that changes a running cluster, under the lock load of {@link DlmCluster}. DLM
@@ -35,7 +34,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("full")
 @Tag("interop")
 @Tag("guests")
-@Isolated("three guests would starve the guests that have a watchdog")
+@Tag("storage")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DlmProceduresTest {

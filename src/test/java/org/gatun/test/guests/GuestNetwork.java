@@ -18,8 +18,6 @@ import org.gatun.test.hosts.TestPrerequisite;
 final class GuestNetwork implements AutoCloseable {
     /** The directory of the kernel and the disk images that all tests share. */
     static final Path DISKS = CheckoutPaths.root().resolve("target/guests");
-    /** A JUnit resource lock that lets only one other cluster run beside the longest test, which limits CPU load. */
-    static final String SECOND_CLUSTER = "second cluster of guests";
 
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
     private static final String QEMU = "qemu-system-x86_64 -accel tcg -cpu Haswell -m 1024 -nodefaults -no-reboot"

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Checks failover with diskless sbd when corosync-qdevice provides the deciding vote. The survivor's watchdog resets it
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("full")
 @Tag("interop")
 @Tag("guests")
-@ResourceLock(GuestNetwork.SECOND_CLUSTER)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QuorumDeviceFencingTest {
     /** Longer than the watchdog timeout in {@code diskless.sh}. */

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Takes a cluster with DLM, GFS2, lvmlockd, pacemaker and an sbd disk from C corosync to Gatun and back, one node at a
@@ -41,7 +40,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("full")
 @Tag("interop")
 @Tag("guests")
-@ResourceLock(GuestNetwork.SECOND_CLUSTER)
+@Tag("storage")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SharedStorageTest {

@@ -13,7 +13,6 @@ import org.gatun.test.packaging.DocStep;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Applies and reverts the package's TuneD profile with Debian's tuned and the commands of TUNE.md. The governor is not
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("full")
 @Tag("interop")
 @Tag("guests")
-@ResourceLock(GuestNetwork.SECOND_CLUSTER)
 class TunedProfileTest {
     private static final String CREATE_DISK = """
         cd "$0" && mkdir package && mv "$1" package/gatun.deb && mke2fs -q -t ext4 -d package package.img 512M
