@@ -329,10 +329,12 @@ public final class LinkHealth {
             // This node or the peer was paused. As in libknet, such a late pong defers the timeout but is not counted.
             return false;
         }
-        samples = Math.min(samples + 1, samplesMax);
-        averageRttNs += (rttNs - averageRttNs) / samples;
-        latencyMinNs = samples == 1 ? rttNs : Math.min(latencyMinNs, rttNs);
-        latencyMaxNs = Math.max(latencyMaxNs, rttNs);
+        if (RttEstimator.isSample(rttNs)) {
+            samples = Math.min(samples + 1, samplesMax);
+            averageRttNs += (rttNs - averageRttNs) / samples;
+            latencyMinNs = samples == 1 ? rttNs : Math.min(latencyMinNs, rttNs);
+            latencyMaxNs = Math.max(latencyMaxNs, rttNs);
+        }
         if (isUp()) {
             state = State.UP;
         } else if (pongs++ >= pongsBeforeUp) {

@@ -96,6 +96,9 @@ public final class LinkQuality {
 
     /** Records the round-trip time of any ping. */
     void onRtt(final long rttNs, final long nowNs) {
+        if (!RttEstimator.isSample(rttNs)) {
+            return;
+        }
         if (nowNs >= windowEndNs && !degraded) {
             minRttNs = windowMinRttNs;
             windowMinRttNs = NO_RTT;

@@ -12,12 +12,20 @@ public final class RttEstimator {
     private long smoothedNs;
     private long variationNs;
 
+    /**
+     * Returns whether the time between a ping and its reply measures the link. The clock is read once in each duty cycle,
+     * so no time appears to pass if the reply is read in the cycle that sent the ping.
+     */
+    static boolean isSample(final long rttNs) {
+        return rttNs > 0;
+    }
+
     /** Records the reply to a ping of this process. Copies, and replies that a later one has overtaken, are ignored. */
     public void onEcho(final long sentNs, final long nowNs) {
-        if (sentNs <= lastSentNs || sentNs > nowNs) {
+        final long rttNs = nowNs - sentNs;
+        if (sentNs <= lastSentNs || !isSample(rttNs)) {
             return;
         }
-        final long rttNs = nowNs - sentNs;
         if (lastSentNs == Long.MIN_VALUE) {
             smoothedNs = rttNs;
             variationNs = rttNs / 2;

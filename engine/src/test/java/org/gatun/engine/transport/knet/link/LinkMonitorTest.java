@@ -38,10 +38,15 @@ class LinkMonitorTest {
     private long nowNs;
 
     private void reply() {
+        reply(0);
+    }
+
+    private void reply(final long rttNs) {
         nowNs += MS;
         final byte[] pong = new byte[KnetFrame.PING_LENGTH];
         KnetFrame.putLong(pong, KnetFrame.TIME, link.health.ping(nowNs));
         KnetFrame.putLong(pong, KnetFrame.INSTANCE, control.instance());
+        nowNs += rttNs;
         monitor.onReceive(link, nowNs);
         monitor.onPong(link, pong);
     }
@@ -96,6 +101,16 @@ class LinkMonitorTest {
         }
         assertEquals(PathMtuDiscovery.DATAGRAM_MIN, table.maxDatagramLength());
         assertTrue(link.mtu.isDue(nowNs));
+    }
+
+    @Test
+    void shouldNotMeasureAPongThatIsReadInTheDutyCycleOfItsPing() {
+        reply(40 * MS);
+        reply(0);
+        assertEquals(40_000, link.health.statistic("latency_min"));
+        assertEquals(40_000, link.health.statistic("latency_ave"));
+        assertEquals(40 * MS, link.quality.minRttNs());
+        assertEquals(40 * MS, link.rtt.smoothedNs());
     }
 
     @Test
