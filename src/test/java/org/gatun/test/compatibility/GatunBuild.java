@@ -42,20 +42,15 @@ record GatunBuild(String name, Path image, String classPath) {
             build(tree);
             Files.createFile(stamp);
         }
-        final Path coordination = tree.resolve("coordination");
+        // The tools serve stores, so their class path also has RocksDB, which is optional for the library.
+        final String libraries =
+                Files.readString(tree.resolve("tools").resolve(CLASS_PATH_FILE)).strip();
         final Path programs = Path.of(GatunBuild.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        return new GatunBuild(
-                "frozen",
-                tree.resolve("target/image"),
-                String.join(
-                        File.pathSeparator,
-                        coordination.resolve("target/classes").toString(),
-                        Files.readString(coordination.resolve(CLASS_PATH_FILE)).strip(),
-                        programs.toString()));
+        return new GatunBuild("frozen", tree.resolve("target/image"), libraries + File.pathSeparator + programs);
     }
 
     private static void export(final String commit, final Path tree) throws IOException {
@@ -77,7 +72,7 @@ record GatunBuild(String name, Path image, String classPath) {
     /** Installs nothing in the local Maven repository. The build yields the CPUs to the tests that run beside it. */
     private static void build(final Path tree) {
         final String maven = "cd \"$0\" && . bin/jdk.sh && exec nice -n 10 mvn -B -ntp -q -Dstyle.color=never"
-                + " -pl tools,coordination -am -Dmaven.test.skip=true package"
+                + " -pl tools -am -Dmaven.test.skip=true package"
                 + " dependency:build-classpath -Dmdep.outputFile=" + CLASS_PATH_FILE;
         CommandRunner.run(List.of("bash", "-c", maven, tree.toString()), "", BUILD_TIMEOUT)
                 .orThrow();
