@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
@@ -116,11 +117,35 @@ final class LatencyTest {
         }
     }
 
-    /** The load makes the ring alternate between both orderings. An ignored request would cost two probe timeouts. */
+    @Test
+    void shouldStayFastWhileTheRingAlternatesBetweenBothOrderings() {
+        try (ScriptedRing cluster = ring(8, 100)) {
+            assertAtMost(1200, measure(cluster, 5000, false).all, 99);
+        }
+    }
+
+    /**
+     * A burst makes the token rotate for about 11 ms. In the last rotation, node 2 sends its request before the
+     * representative has parked the token. An ignored request would cost two probe timeouts.
+     */
     @Test
     void shouldServeARequestThatOvertakesTheToken() {
         try (ScriptedRing cluster = ring(8, 100)) {
-            assertAtMost(1200, measure(cluster, 5000, false).all, 99);
+            final List<Long> latenciesUs = new ArrayList<>();
+            for (int offsetUs = 50; offsetUs < 20_000; offsetUs += 200) {
+                IntStream.range(0, 200).forEach(i -> assertTrue(cluster.node(5).send(i)));
+                cluster.runNs(offsetUs * US);
+                final long sentNs = cluster.nowNs();
+                cluster.onDelivery = (node, sender, value) -> {
+                    if (sender == 2) {
+                        latenciesUs.add((cluster.nowNs() - sentNs) / US);
+                    }
+                };
+                assertTrue(cluster.node(2).send(0));
+                cluster.run(100);
+            }
+            assertEquals(100 * 8, latenciesUs.size());
+            assertTrue(Collections.max(latenciesUs) <= 1200, latenciesUs::toString);
         }
     }
 
