@@ -16,8 +16,13 @@ import org.gatun.test.hosts.Datagram;
 import org.gatun.test.hosts.DatagramCapture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
-/** Records the history of a cluster, and replays it to the all-Gatun ring that the cluster ends up as. */
+/**
+ * Records the history of a cluster, and replays it to the all-Gatun ring that the cluster ends up as. Runs alone, because
+ * the flood waits for the switch after each datagram, and so takes many times as long while all CPUs are busy.
+ */
+@Isolated
 @Tag("interop")
 @Tag("full")
 @Tag("busy")
