@@ -15,7 +15,7 @@ import org.gatun.test.engines.EngineMix;
 final class PacemakerComparison {
     /** What an administrator sees. Each counts healthy nodes, at most once in a run. */
     enum Harm {
-        /** A scheduler planned to fence the node, whether or not that was carried out. */
+        /** A scheduler planned to fence the node, whether or not that was carried out: {@link PacemakerLog#scheduled}. */
         FENCING_SCHEDULED,
         /** The node's resource was stopped. */
         RESOURCE_STOPPED,

@@ -21,18 +21,23 @@ final class PacemakerLog {
     private static final Pattern OPERATION =
             Pattern.compile("Result of (start|stop) operation for " + RESOURCE + " on \\S+ ok");
     private static final Pattern SCHEDULED = Pattern.compile("Fence \\(\\w+\\) node(\\d+)");
+    private static final Pattern QUORUM = Pattern.compile("Quorum (lost|acquired)");
+    private static final Pattern VERDICT = Pattern.compile("(Processing graph|calculation \\S+ is obsolete)");
     private static final Pattern FENCED = Pattern.compile("Peer node(\\d+) was terminated");
     private static final Pattern LOST = Pattern.compile("Group \\S+ event \\d+: .*\\(node (\\d+) pid \\d+\\) left");
 
-    /** The nodes whose fencing this node's scheduler has planned. */
-    final Set<Integer> scheduled = new TreeSet<>();
     /** The nodes for which the fence agent has reported success. */
     final Set<Integer> fenced = new TreeSet<>();
     /** The nodes that have left a process group of pacemaker. */
     final Set<Integer> lost = new TreeSet<>();
 
+    private final Set<Integer> scheduled = new TreeSet<>();
+    /** The nodes to fence in a plan that the controller has neither accepted nor discarded yet. */
+    private final Set<Integer> proposed = new TreeSet<>();
+
     private final Path file;
     private long position;
+    private boolean hasLostQuorum;
     private String state = "";
     private boolean runsResource;
     private boolean hasStoppedResource;
@@ -61,12 +66,21 @@ final class PacemakerLog {
     /** Forgets the state of a pacemaker that was killed. */
     void onRestart() {
         read();
+        scheduled.addAll(proposed);
+        hasLostQuorum = false;
         state = "";
         runsResource = false;
     }
 
     private void onLine(final String line) {
-        match(SCHEDULED, line, node -> scheduled.add(Integer.valueOf(node)));
+        match(SCHEDULED, line, node -> proposed.add(Integer.valueOf(node)));
+        match(QUORUM, line, change -> hasLostQuorum = change.equals("lost"));
+        match(VERDICT, line, verdict -> {
+            if (!hasLostQuorum || !verdict.endsWith("obsolete")) {
+                scheduled.addAll(proposed);
+            }
+            proposed.clear();
+        });
         match(FENCED, line, node -> fenced.add(Integer.valueOf(node)));
         match(LOST, line, node -> lost.add(Integer.valueOf(node)));
         match(STATE, line, next -> {
@@ -84,6 +98,17 @@ final class PacemakerLog {
         if (matcher.find()) {
             action.accept(matcher.group(1));
         }
+    }
+
+    /**
+     * Returns the nodes whose fencing this node's scheduler has planned, except in a plan that the controller discarded
+     * after a loss of quorum. C corosync, too, reports a change of a group before the loss of quorum, so the controller of
+     * a minority can request such a plan with either engine.
+     */
+    Set<Integer> scheduled() {
+        final Set<Integer> all = new TreeSet<>(scheduled);
+        all.addAll(proposed);
+        return all;
     }
 
     /** Returns whether the node runs its resource, and its controller has joined the cluster and has nothing to do. */

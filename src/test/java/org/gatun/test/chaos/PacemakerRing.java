@@ -207,7 +207,8 @@ final class PacemakerRing implements FaultRunner.Ring {
         return new Outcome(
                 Map.of(
                         Harm.FENCING_SCHEDULED,
-                                healthy(node -> logs.values().stream().anyMatch(log -> log.scheduled.contains(node))),
+                                healthy(node -> logs.values().stream()
+                                        .anyMatch(log -> log.scheduled().contains(node))),
                         Harm.RESOURCE_STOPPED, healthy(node -> logs.get(node).hasStoppedResource()),
                         Harm.LOST_FROM_GROUP,
                                 healthy(node -> plan.healthy().stream()
@@ -229,8 +230,9 @@ final class PacemakerRing implements FaultRunner.Ring {
 
     private String fencingPlans() {
         return running.stream()
-                .filter(node -> !logs.get(node).scheduled.isEmpty())
-                .map(node -> "    node " + node + " planned to fence " + logs.get(node).scheduled + "\n")
+                .filter(node -> !logs.get(node).scheduled().isEmpty())
+                .map(node -> "    node " + node + " planned to fence "
+                        + logs.get(node).scheduled() + "\n")
                 .collect(Collectors.joining());
     }
 
