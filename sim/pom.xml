@@ -7,8 +7,9 @@
   <name>gatun-sim</name>
   <description>The deterministic cluster simulator and the checker for extended virtual synchrony</description>
   <properties>
-    <!-- Simulations run long enough to gain from C2. -->
-    <tests.vm>-XX:+UseParallelGC</tests.vm>
+    <!-- Simulations run long enough to gain from C2. The sequencer's assertion keeps each producer thread forever, and with
+         it the result of a seed. It checks nothing in a simulation, which has only one thread. -->
+    <tests.vm>-XX:+UseParallelGC -da:com.lmax.disruptor.SingleProducerSequencer</tests.vm>
   </properties>
   <dependencies>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-engine</artifactId><version>${project.version}</version></dependency>

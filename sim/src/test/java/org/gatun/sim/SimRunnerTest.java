@@ -7,7 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -26,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tests the time limit of a seed. */
+/** Tests the time limit of a seed, and that a finished seed takes no memory. */
 @ExtendWith(DisableLoggingExtension.class)
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SimRunnerTest {
@@ -85,6 +89,24 @@ class SimRunnerTest {
         assertFalse(text.contains("shrunk"), text);
         // Both scripts have ended.
         signal.acquire(2);
+    }
+
+    @Test
+    void shouldNotKeepTheClusterOfAFinishedSeed() throws InterruptedException {
+        final ReferenceQueue<SimCluster> collected = new ReferenceQueue<>();
+        final List<Reference<SimCluster>> clusters = new ArrayList<>();
+        run(1, (cluster, _) -> {
+            clusters.add(new WeakReference<>(cluster, collected));
+            cluster.hosts().forEach(SimHost::start);
+            cluster.run(100);
+        });
+
+        // The seed's thread may still be ending.
+        for (int i = 0; i < 10 && !clusters.getFirst().refersTo(null); i++) {
+            System.gc();
+            collected.remove(500);
+        }
+        assertTrue(clusters.getFirst().refersTo(null));
     }
 
     /** The runs without fault 1 ignore interrupts, like an engine in an endless loop. */
