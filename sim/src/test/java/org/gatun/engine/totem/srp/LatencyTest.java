@@ -130,9 +130,10 @@ final class LatencyTest {
      */
     @Test
     void shouldServeARequestThatOvertakesTheToken() {
-        try (ScriptedRing cluster = ring(8, 100)) {
-            final List<Long> latenciesUs = new ArrayList<>();
-            for (int offsetUs = 50; offsetUs < 20_000; offsetUs += 200) {
+        final List<Long> latenciesUs = new ArrayList<>();
+        for (int offsetUs = 50; offsetUs < 20_000; offsetUs += 200) {
+            // Each offset needs a new ring, because a recent sender gets numbers without a request.
+            try (ScriptedRing cluster = ring(8, 100)) {
                 IntStream.range(0, 200).forEach(i -> assertTrue(cluster.node(5).send(i)));
                 cluster.runNs(offsetUs * US);
                 final long sentNs = cluster.nowNs();
@@ -144,9 +145,10 @@ final class LatencyTest {
                 assertTrue(cluster.node(2).send(0));
                 cluster.run(100);
             }
-            assertEquals(100 * 8, latenciesUs.size());
-            assertTrue(Collections.max(latenciesUs) <= 1200, latenciesUs::toString);
         }
+        assertEquals(100 * 8, latenciesUs.size());
+        final long longestUs = Collections.max(latenciesUs);
+        assertTrue(longestUs <= 1200, () -> "a message took " + longestUs + " us");
     }
 
     /** Only the hops that Gatun nodes send on can be repaired early, and a C sender may not know that it waits. */
