@@ -206,7 +206,8 @@ final class TokenCheck {
             report.check(EvsProperty.HOLDER_NUMBERS, keepsMode && agrees, what, token, event);
         }
         parked = event.parked;
-        withToken += Math.max(0, burst);
+        // After a gather, the representative passes the first token of another ring. The one that it held never leaves.
+        withToken += holding && token.ring == event.ring ? Math.max(0, burst) : 0;
         endVisit();
     }
 

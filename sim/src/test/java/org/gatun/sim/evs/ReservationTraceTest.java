@@ -15,6 +15,8 @@ import java.util.Set;
 import org.gatun.engine.totem.RingId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the rules for a parked token with hand-written traces. Each starts when the representative holds the token and
@@ -226,6 +228,22 @@ final class ReservationTraceTest {
         send(c, 14);
         pass(c, 14, false);
         require(WINDOWS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCountABurstOfTheRepresentativeOnlyIfItsTokenLeaves(final boolean leaves) {
+        rep.limits(2 * WINDOW, VISIT, false);
+        rep.burst();
+        List.of(9, 10, 11, 12).forEach(seq -> send(rep, seq));
+        if (leaves) {
+            pass(rep, 12, false);
+            require(WINDOWS);
+        } else {
+            rep.gather();
+            rep.passToken(new RingId(1, 8), 0, 0, 0, false);
+            require();
+        }
     }
 
     private void visit(final ProcessTrace process, final int seq, final boolean parked) {
