@@ -170,7 +170,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
         exitNotice = capabilities.contains(ProtocolExtension.EXIT_NOTICE) ? new ExitNotice(secret) : null;
         return new RingOptions(
                 arena,
-                host.random::nextInt,
+                limit -> host.random.nextInt(limit + 1),
                 host.cluster.plan()::firstSeqOf,
                 transport.control(),
                 capabilities,
