@@ -40,6 +40,8 @@ final class LinkStateProber {
      * minimum MTU of IPv6, with headers and encryption.
      */
     private static final int RELAY_LIMIT = 1100;
+    /** The rate in bytes per millisecond that early probes may use at a port: a quarter of the slowest supported one. */
+    private static final int PORT_BYTES_PER_MS = 10_000 / Byte.SIZE / 4;
 
     private static final int ADVERTISEMENT = ExtensionEnvelope.BODY + Integer.BYTES;
     private static final int LENGTH_MAX = ADVERTISEMENT + LinkStateAdvertisement.LENGTH_MAX;
@@ -57,7 +59,11 @@ final class LinkStateProber {
     private final NodeSet evicted = new NodeSet();
 
     private LinkStateAdvertisement sent;
-    private long sentNs;
+    /** When the next probe is due. */
+    private long dueNs;
+    /** The time to which a change of content brings {@link #dueNs} forward; see {@link #holdDownNs}. */
+    private long earliestNs;
+
     private long activeUntilNs;
     /** The part of {@link #activeUntilNs} that this node has caused itself. */
     private long wantedUntilNs;
@@ -77,7 +83,8 @@ final class LinkStateProber {
     void start(final long nowNs) {
         activeUntilNs = nowNs;
         wantedUntilNs = nowNs;
-        sentNs = nowNs;
+        dueNs = nowNs;
+        earliestNs = nowNs;
         incarnation = ring.options.random().applyAsInt(Integer.MAX_VALUE - 1) ^ Long.hashCode(nowNs);
     }
 
@@ -163,10 +170,11 @@ final class LinkStateProber {
         final List<LinkStateAdvertisement> receivers =
                 recent.stream().filter(other -> needsRelays(other, nowNs)).toList();
         relayed.removeIf(other -> !isMissedByAny(other.origin(), receivers));
-        final boolean changed = !own.hasSameContent(sent)
-                || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
+        if (!own.hasSameContent(sent) || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()))) {
+            dueNs = earliestNs;
+        }
         // Under back pressure a probe would only lengthen the queue.
-        if ((changed || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isBackPressured() && !deadline.hasExpired()) {
+        if (untilNextProbeNs(nowNs) <= 0 && !ring.transport.isBackPressured() && !deadline.hasExpired()) {
             send(own, relayed, nowNs);
         }
         changedOrigins.clear();
@@ -185,9 +193,9 @@ final class LinkStateProber {
         return other.ringSeq() == installedSeq && other.has(ring.myId, MEMBER) && other.hasTimedOutAMember();
     }
 
-    /** Returns the time until the next periodic probe; zero or less if it is due. */
+    /** Returns the time until the next probe; zero or less if it is due. */
     long untilNextProbeNs(final long nowNs) {
-        return detector.intervalNs() - (nowNs - sentNs);
+        return dueNs - nowNs;
     }
 
     private LinkStateAdvertisement advertise(final NodeSet known, final long nowNs) {
@@ -236,7 +244,6 @@ final class LinkStateProber {
         final long wantedNs = Math.max(wantedUntilNs - nowNs, (activeUntilNs - nowNs) / 2);
         bytes.putInt(ExtensionEnvelope.BODY, Math.clamp(wantedNs / NANOS_PER_MS, 0, Integer.MAX_VALUE));
         sent = own;
-        sentNs = nowNs;
         int length = own.encode(bytes, ADVERTISEMENT);
         // Rotate at random, so that all advertisements are relayed eventually even if they do not fit into one probe.
         Collections.rotate(others, others.isEmpty() ? 0 : ring.options.random().applyAsInt(others.size()));
@@ -248,6 +255,19 @@ final class LinkStateProber {
         ring.network.useAllLinks(true);
         ring.multicastToOthers(bytes, length);
         ring.network.useAllLinks(false);
+        dueNs = nowNs + detector.intervalNs();
+        earliestNs = nowNs + holdDownNs(length);
+    }
+
+    /**
+     * Returns for how long no probe follows one of the given length, at most one interval. Each peer sends a similar one to
+     * the same ports. If they overflowed a port, the losses would change the ratings, and so cause more and longer probes.
+     * The jitter keeps the nodes from sending at the same moment (RFC 5148, 5.2).
+     */
+    private long holdDownNs(final int length) {
+        final int ms =
+                (int) Math.min(described.size() * length / PORT_BYTES_PER_MS, detector.intervalNs() / NANOS_PER_MS);
+        return (ms - ring.options.random().applyAsInt(ms / 2)) * NANOS_PER_MS;
     }
 
     /**

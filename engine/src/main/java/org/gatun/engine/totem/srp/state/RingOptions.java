@@ -12,8 +12,8 @@ import org.gatun.engine.totem.TransportControl;
  * The dependencies and options of a ring, apart from its Totem parameters.
  *
  * @param arena owns the ring's native memory and must be closed only after the ring's last use
- * @param random returns a number from 0 to its argument. Used for the delay before joins, the incarnation number, and
- *     ring sequence numbers that cannot be persisted.
+ * @param random returns a number from 0 to its argument. Used for the delays before joins and probes, the incarnation
+ *     number, and ring sequence numbers that cannot be persisted.
  * @param firstSeq returns where message, token and probe sequence numbers begin, given the ring sequence number.
  *     Must be 0 for compatibility with corosync. Tests use other values, the same on all nodes, to start near a wrap-around.
  * @param network the management side of the transport
