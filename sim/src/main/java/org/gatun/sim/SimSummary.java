@@ -25,7 +25,7 @@ final class SimSummary {
     final List<Long> failed = new ArrayList<>();
     /** The times from the end of all random faults until the final ring, in milliseconds. */
     final Histogram convergenceMs = new Histogram(3);
-    /** The same for the runs in which all nodes are Gatun. */
+    /** The same for the runs in which all nodes are Gatun, and no corrupted join can switch them to C corosync's rules. */
     final Histogram gatunConvergenceMs = new Histogram(3);
 
     /** The number of messages that a quorum has delivered, and another member of their ring has not. */
@@ -49,7 +49,8 @@ final class SimSummary {
         partialDeliveries += cluster.partialDeliveries();
         trafficKeys += cluster.trafficKeys();
         convergenceMs.recordValue(result.convergenceNs() / 1_000_000);
-        if (cluster.plan().engines.stream().allMatch(ClusterPlan.Engine.GATUN::equals)) {
+        if (cluster.plan().engines.stream().allMatch(ClusterPlan.Engine.GATUN::equals)
+                && !cluster.hasInjected(FaultKind.CORRUPTION)) {
             gatunConvergenceMs.recordValue(result.convergenceNs() / 1_000_000);
         }
         report.add(result.report());
