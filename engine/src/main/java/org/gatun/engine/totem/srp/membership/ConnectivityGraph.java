@@ -154,7 +154,7 @@ final class ConnectivityGraph {
      * Partitions the vertices into cliques.
      *
      * @param keepsRings true to partition for a merge: an installed ring counts as a clique even if it lacks links,
-     *     wins a tie, and is never split if it has a majority
+     *     and is never split if it has a majority
      */
     private Partition partition(final BitSet vertices, final boolean keepsRings) {
         final BitSet majorityRing = keepsRings ? latestMajorityRing() : null;
@@ -198,14 +198,14 @@ final class ConnectivityGraph {
         }
         final Comparator<BitSet> weight = Comparator.comparingLong(this::votesOf)
                 .thenComparingLong(this::tieBreakerPrecedence)
-                .thenComparingInt(BitSet::cardinality);
-        if (!keepsRings) {
-            return new CliqueSearch(adjacent, weight);
+                .thenComparingInt(BitSet::cardinality)
+                .thenComparingInt(this::pairsInOneRing);
+        if (keepsRings) {
+            for (final BitSet members : ringOf) {
+                members.stream().forEach(member -> adjacent[member].or(members));
+            }
         }
-        for (final BitSet members : ringOf) {
-            members.stream().forEach(member -> adjacent[member].or(members));
-        }
-        return new CliqueSearch(adjacent, weight.thenComparingInt(this::pairsInOneRing));
+        return new CliqueSearch(adjacent, weight);
     }
 
     private long votesOf(final BitSet vertices) {
@@ -231,6 +231,10 @@ final class ConnectivityGraph {
         return parameters.isMajority(votesOf(vertices));
     }
 
+    /**
+     * Breaks a tie in favour of the nodes that are in one ring already. The links of a restarted node come up one by one, and
+     * it must not take the place of a member that it does not reach yet.
+     */
     private int pairsInOneRing(final BitSet vertices) {
         return vertices.stream()
                 .map(a -> (int) ringOf[a].stream().filter(vertices::get).count())
@@ -330,7 +334,7 @@ final class ConnectivityGraph {
         return isMajority(ringOf[nodes.indexOf(nodeId)]);
     }
 
-    /** Returns the ids of this node's clique, whatever rings are installed, separated by spaces. */
+    /** Returns the ids of this node's clique, as if no ring had to be kept, separated by spaces. */
     String bestRing() {
         final StringJoiner text = new StringJoiner(" ");
         ownClique(false).stream().forEach(vertex -> text.add(Integer.toUnsignedString(nodes.get(vertex))));
