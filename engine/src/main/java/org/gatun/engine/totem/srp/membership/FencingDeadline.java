@@ -25,6 +25,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *  RUNNING  this process resumes after a pause           RUNNING  at least one consensus timeout remains
  *  RUNNING  this node learns that a quorum evicted it    RUNNING  at most one consensus timeout remains
  *  RUNNING  the deadline has passed, and the node waits  RUNNING  checked again after one join interval
+ *  RUNNING  that wait has just ended (see below)         RUNNING  the same
  *  RUNNING  the deadline has passed, otherwise           EXPIRED  the node forms a ring of its own
  *  RUNNING  evicted alone, it proposes no quorate ring   EXPIRED  the same
  *  any      it fails to receive                          EXPIRED  the same, through {@link #expire}
@@ -35,6 +36,10 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * other partition can be quorate then, and giving up would fence healthy nodes because of one slow link. If they need the
  * vote of a quorum device, it waits for twice the time. A ring that was installed in time may also finish waiting for the
  * device.
+ *
+ * <p>Under link-state rules, only an eviction ends that wait at once. Otherwise the node has one retransmission period in
+ * which to form a ring with those that remain; see {@link #expiresSoonInMinority}. It would have waited at least as long if
+ * it had missed the frame that ends the wait.
  *
  * <p>A member has <em>moved on</em> if it is in a ring that was installed without this node. This node is evicted if a
  * commit token shows that a member has been quorate since their last common ring. Without that proof, the members that
@@ -73,6 +78,8 @@ public final class FencingDeadline {
     private State state = State.STOPPED;
 
     private long deadlineNs;
+    /** Until when this node waits, even if it learns meanwhile that too few nodes are present. */
+    private long graceNs;
     /** When the next check is due. A late check reveals a pause of this process. */
     private long checkNs;
     /** When the last ring was installed. */
@@ -104,6 +111,7 @@ public final class FencingDeadline {
             sharedSeq[i] = ring.seq();
         }
         deadlineNs = lastTokenNs + timeoutNs();
+        graceNs = nowNs;
         scheduleCheck(nowNs);
     }
 
@@ -221,7 +229,7 @@ public final class FencingDeadline {
     }
 
     /** Handles the {@link RingTimers#FENCING} timer, and returns true if the node must form a ring of its own now. */
-    boolean onTimer(final long nowNs) {
+    boolean onTimer(final boolean usesLinkState, final long nowNs) {
         if (state == State.EXPIRED) {
             return true;
         }
@@ -235,7 +243,10 @@ public final class FencingDeadline {
             wasPaused = true;
             deadlineNs = nowNs + Math.max(deadlineNs - nowNs, ring.detector.consensusNs());
         }
-        if (nowNs - deadlineNs < 0 || mayWait(nowNs)) {
+        if (usesLinkState && !awaitsDevice() && mayWait(soonNs(nowNs))) {
+            graceNs = soonNs(nowNs);
+        }
+        if (nowNs - deadlineNs < 0 || mayWait(nowNs) || !isEvicted && nowNs - graceNs < 0) {
             scheduleCheck(nowNs);
             return false;
         }
@@ -250,8 +261,11 @@ public final class FencingDeadline {
      * instead of each alone. Their deadlines differ by one token hold at most, which is shorter than that period.
      */
     boolean expiresSoonInMinority(final long nowNs) {
-        final long soonNs = nowNs + ring.parameters().tokenRetransmit() * NANOS_PER_MS;
-        return state == State.RUNNING && !isEvicted && soonNs - deadlineNs >= 0 && !mayWait(soonNs);
+        return state == State.RUNNING && !isEvicted && soonNs(nowNs) - deadlineNs >= 0 && !mayWait(soonNs(nowNs));
+    }
+
+    private long soonNs(final long nowNs) {
+        return nowNs + ring.parameters().tokenRetransmit() * NANOS_PER_MS;
     }
 
     private boolean mayWait(final long nowNs) {
@@ -272,9 +286,12 @@ public final class FencingDeadline {
             return true;
         }
         final long limitNs = deadlineNs + (outcome == QuorumRule.Outcome.DEVICE_DECIDES ? timeoutNs() : 0);
-        // The synchronisation of an installed ring waits for the device's decision, within the device's own timeout.
-        final boolean awaitsDevice = ring.quorumRule().hasDevice() && ring.state() == RingState.OPERATIONAL;
-        return (awaitsDevice ? installedNs : nowNs) - limitNs < 0;
+        return (awaitsDevice() ? installedNs : nowNs) - limitNs < 0;
+    }
+
+    /** The synchronisation of an installed ring waits for the device's decision, within the device's own timeout. */
+    private boolean awaitsDevice() {
+        return ring.quorumRule().hasDevice() && ring.state() == RingState.OPERATIONAL;
     }
 
     private long timeoutNs() {

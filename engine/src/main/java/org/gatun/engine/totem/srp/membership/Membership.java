@@ -313,7 +313,7 @@ public final class Membership {
     }
 
     public void onFencingTimer(final long nowNs) {
-        if (deadline.onTimer(nowNs)) {
+        if (deadline.onTimer(usesLinkState(), nowNs)) {
             withdraw(GatherReason.FENCING_DEADLINE, nowNs);
         } else if (wouldAgreeTooLate(nowNs)) {
             consensusExpired(nowNs);
