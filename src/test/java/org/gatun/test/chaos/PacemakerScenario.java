@@ -30,6 +30,12 @@ enum PacemakerScenario {
             .healthy(1, 2)
             .add(HostFault.CRASH, 3, 0, 5)
             .add(HostFault.CRASH, 4, 0, 0.3)),
+    /** Three hosts of five are reset in turn. The last is back while the other two wait beyond their fencing deadline. */
+    RESETS_BEYOND_DEADLINE(new Script("GGGGG", KNET_IPV4)
+            .healthy(1, 3)
+            .add(HostFault.CRASH, 2, 0, 2.3)
+            .add(HostFault.CRASH, 5, 1.9, 2.4)
+            .add(HostFault.CRASH, 4, 1.95, 3.05)),
     /** A node is cut off, paused and evicted. Its clients resume more than token + consensus after its engine. */
     VERY_LATE_CLIENTS(new Script("GGG", KNET_IPV4)
             .healthy(1, 2)
