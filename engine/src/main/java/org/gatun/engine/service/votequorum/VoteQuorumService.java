@@ -51,6 +51,8 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     private boolean synchronising;
     private boolean processed;
     private boolean registerSent;
+    /** Whether any member has reported quorum since the last synchronisation began. */
+    private boolean hasQuorateMember;
 
     public VoteQuorumService(final QuorumCallback quorumCallback) {
         super(ID, "votequorum", "corosync vote quorum service v1.0", "votequorum");
@@ -323,6 +325,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         if (count.settings.waitForAll() && !node.is(VoteNode.FLAG_WFA_STATUS) && node.is(VoteNode.FLAG_QUORATE)) {
             count.setWaitForAllStatus(false);
         }
+        hasQuorateMember |= (flags & (VoteNode.FLAG_QUORATE | VoteNode.FLAG_WFA_STATUS)) == VoteNode.FLAG_QUORATE;
         if (outdated != 0) {
             // The other members have just applied the outdated flags.
             messages.sendNodeInfo(count.us);
@@ -371,6 +374,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         synchronising = true;
         processed = false;
         registerSent = false;
+        hasQuorateMember = false;
         if (members.length > 1) {
             count.us.set(VoteNode.FLAG_FIRST, false);
         }
@@ -420,6 +424,11 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
 
     @Override
     public void syncActivate() {
+        // A count between two members' messages can lack quorum, and so start wait_for_all again on some members only.
+        // C corosync leaves it at that, but uniform delivery needs them to agree. A device's vote may come and go.
+        if (count.waitForAllStatus && hasQuorateMember && count.device.votes == 0) {
+            count.setWaitForAllStatus(false);
+        }
         count.recalculate(false, false);
         synchronising = false;
         onRecalculated();

@@ -217,6 +217,21 @@ final class VoteOptionsTest {
         ring.start(3).ring(1, 2, 3).expect("yes 3 3 3 2", 1, 2, 3);
     }
 
+    /** The survivors are too few until the newcomer's votes have arrived. The node ids decide the order of the messages. */
+    @Test
+    void shouldKeepTheQuorumOnAllMembersWhenANewcomerReplacesANeededOne() {
+        for (int newcomer = 1; newcomer <= 3; newcomer++) {
+            final int first = newcomer == 1 ? 2 : 1;
+            final int second = newcomer == 3 ? 2 : 3;
+            startCluster(5, Map.of("wait_for_all", on()))
+                    .ring(first, second, 5)
+                    .start(newcomer)
+                    .ring(newcomer)
+                    .ring(1, 2, 3)
+                    .expect("yes 5 5 3 3", 1, 2, 3);
+        }
+    }
+
     @Test
     void shouldStopWaitingOnAllNodesWhenCancelled() {
         final InMemoryQuorumCluster ring = InMemoryQuorumCluster.of(3, Map.of("wait_for_all", on()))
