@@ -170,11 +170,18 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
             cluster.await("a ring of the remaining nodes", () -> SimCluster.isOneRing(hosts(kept)));
             // The removed nodes may take longer to form theirs.
             cluster.run(TOKEN_MS);
+            // New nodes that are a majority would be quorate as soon as they meet, so they start one at a time.
+            final boolean addsMajority = 2 * (nodelist.size() - kept.size()) > sum(nodelist);
+            final List<SimHost> running = new ArrayList<>(hosts(kept));
             for (final SimHost host : cluster.hosts()) {
                 if (before.containsKey(host.id) && !nodelist.containsKey(host.id)) {
                     cluster.begin(Fault.ofNode(FaultKind.KILL, host.id, 0));
                 } else if (!before.containsKey(host.id) && nodelist.containsKey(host.id)) {
                     host.start();
+                    running.add(host);
+                    if (addsMajority) {
+                        cluster.await("a ring with node " + host.id, () -> SimCluster.isOneRing(running));
+                    }
                 }
             }
             awaitVotes(sum(nodelist) + (setsVotes ? 1 : 0));
