@@ -236,9 +236,15 @@ final class ConnectivityGraph {
      * it must not take the place of a member that it does not reach yet.
      */
     private int pairsInOneRing(final BitSet vertices) {
-        return vertices.stream()
-                .map(a -> (int) ringOf[a].stream().filter(vertices::get).count())
-                .sum();
+        final BitSet common = new BitSet(nodes.size());
+        int pairs = 0;
+        for (int a = vertices.nextSetBit(0); a >= 0; a = vertices.nextSetBit(a + 1)) {
+            common.or(ringOf[a]);
+            common.and(vertices);
+            pairs += common.cardinality();
+            common.clear();
+        }
+        return pairs;
     }
 
     /** Returns true if a candidate belongs in this node's next ring, as the links are now. */
