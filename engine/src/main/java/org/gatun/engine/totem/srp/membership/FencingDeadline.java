@@ -264,7 +264,8 @@ public final class FencingDeadline {
         return state == State.RUNNING && !isEvicted && soonNs(nowNs) - deadlineNs >= 0 && !mayWait(soonNs(nowNs));
     }
 
-    private long soonNs(final long nowNs) {
+    /** Returns the time one retransmission period from now. */
+    long soonNs(final long nowNs) {
         return nowNs + ring.parameters().tokenRetransmit() * NANOS_PER_MS;
     }
 

@@ -325,9 +325,8 @@ public final class Membership {
      * does. It then expires one retransmission period early, so that the nodes give up their quorum together, not each alone.
      */
     private boolean wouldAgreeTooLate(final long nowNs) {
-        final long soonNs = nowNs + ring.parameters().tokenRetransmit() * 1_000_000L;
         return ring.state() == RingState.GATHER
-                && ring.timers.isDue(RingTimers.CONSENSUS, soonNs)
+                && ring.timers.isDue(RingTimers.CONSENSUS, deadline.soonNs(nowNs))
                 && deadline.expiresSoonInMinority(nowNs)
                 && !proposal.isAgreed(failedToReceive)
                 && Arrays.stream(proposal.candidates().toArray())
