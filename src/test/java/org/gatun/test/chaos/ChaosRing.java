@@ -63,11 +63,16 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
     /** The directory of the current observers' recordings. Its name is also that of their group. */
     private Path recordings;
 
-    /** Starts the engines, each with a /dev/shm of the given size, and waits for their ring. */
+    /**
+     * Starts the engines, each with a /dev/shm of the given size, and waits for their ring.
+     *
+     * @param jvmOptions for the Gatun engines to which the plan gives no small heap
+     */
     ChaosRing(
             final ChaosPlan plan,
             final ClusterSettings settings,
             final int sharedMemoryKib,
+            final String jvmOptions,
             final ChaosSummary summary) {
         this.plan = plan;
         this.summary = summary;
@@ -82,7 +87,7 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
                     engine.editConfiguration(text ->
                             text.replace(PrematureRecoveryFinder.DEBUG_OFF, PrematureRecoveryFinder.TOTEM_DEBUG_ON));
                 }
-                engine.setJvmOptions(plan.smallHeaps().contains(engine.nodeId()) ? SMALL_HEAP : "");
+                engine.setJvmOptions(plan.smallHeaps().contains(engine.nodeId()) ? SMALL_HEAP : jvmOptions);
             }
             cluster.start();
         } catch (final RuntimeException | Error e) {
@@ -109,7 +114,7 @@ final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
                 CheckoutPaths.work("chaos-" + ProcessHandle.current().pid() + "-" + plan.seed());
         summary.recordStart(faults);
         try {
-            try (ChaosRing ring = new ChaosRing(plan, plan.settings(debug), SHARED_MEMORY_KIB, summary);
+            try (ChaosRing ring = new ChaosRing(plan, plan.settings(debug), SHARED_MEMORY_KIB, "", summary);
                     StatusChecker status =
                             new StatusChecker(ring.cluster, plan.settings(debug).tokenMs())) {
                 status.awaitOk();

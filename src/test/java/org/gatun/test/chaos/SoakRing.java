@@ -16,6 +16,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import org.gatun.engine.transport.knet.frame.KnetFragmentAssembler;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.sim.safety.SafetyChecker;
 import org.gatun.test.chaos.EpisodeHistory.Pause;
 import org.gatun.test.chaos.EpisodeHistory.View;
@@ -118,6 +120,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
                         .withRealTime(true)
                         .with(List.of("secauth: on", "keyfile: " + keyFile.path(), "downcheck: 1000")),
                 SHARED_MEMORY_KIB,
+                ProcessUsage.TRACK_NATIVE_MEMORY,
                 summary);
         cluster = ring.cluster();
         pacemakers = new PacemakerCluster(cluster, NO_FENCING, PacemakerCluster.dummy(RESOURCE));
@@ -234,7 +237,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
         sample.put(Gauge.ENGINE_MAPPINGS, ProcessUsage.queueMappings(engine));
         sample.put(Gauge.ENGINE_THREADS, ProcessUsage.threads(engine));
         sample.put(Gauge.ENGINE_HEAP, ProcessUsage.liveHeap(engine) / 1024);
-        sample.put(Gauge.ENGINE_MALLOC, ProcessUsage.mallocInUse(engine) / 1024);
+        sample.put(Gauge.ENGINE_MALLOC, (ProcessUsage.mallocInUse(engine) - boundedMalloc(engine)) / 1024);
         sample.put(Gauge.ENGINE_RESIDENT, ProcessUsage.residentKib(engine));
         final long replica = replicas.pid(steadyNode);
         final BoundedUsage bounded = replicas.boundedUsage(steadyNode);
@@ -243,6 +246,17 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
         sample.put(Gauge.REPLICA_HEAP, ProcessUsage.liveHeap(replica) / 1024);
         sample.put(Gauge.REPLICA_MALLOC, (ProcessUsage.mallocInUse(replica) - bounded.mallocBytes()) / 1024);
         return sample;
+    }
+
+    /**
+     * Returns the bytes of an engine's native memory that are bounded, but fill long after the warm-up: the metadata of
+     * compiled methods, and the fragment buffers of the worst burst of loss. Buffers beyond their bound count as a leak.
+     */
+    private static long boundedMalloc(final long engine) {
+        final long buffers = Math.min(
+                ProcessUsage.liveInstances(engine, KnetFragmentAssembler.class.getName() + "$Message"),
+                (MIX.size() - 1L) * KnetFragmentAssembler.MAX_INCOMPLETE_MESSAGES);
+        return ProcessUsage.mallocForCode(engine) + buffers * KnetFrame.MESSAGE_MAX;
     }
 
     @Override

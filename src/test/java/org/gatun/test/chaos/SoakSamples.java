@@ -34,7 +34,7 @@ final class SoakSamples {
      */
     enum Gauge {
         ENGINE_HEAP("engine heap, KiB", 256, 0),
-        /** The pools of frames and fragments grow in steps of up to a megabyte, at the worst burst so far. */
+        /** Without compiled code and fragment buffers. The frame pool grows in steps, at the worst burst so far. */
         ENGINE_MALLOC("engine malloc, KiB", 2048, 0),
         /** Includes what is bounded but fills slowly: compiled code, freed memory, and the pages of client queues. */
         ENGINE_RESIDENT("engine RSS, KiB", 16_384, 0),

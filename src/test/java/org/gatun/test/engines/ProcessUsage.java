@@ -15,10 +15,15 @@ import org.gatun.test.hosts.CommandRunner;
 
 /** Reads the resource usage of a process. Stateless. */
 public final class ProcessUsage {
+    /** The JVM option that {@link #mallocForCode} needs. */
+    public static final String TRACK_NATIVE_MEMORY = "-XX:NativeMemoryTracking=summary";
+
     private static final String TRANSIENT = "(C[12] CompilerThre|process reaper ?)\n";
     private static final Pattern HISTOGRAM_SUM = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
     /** An element of malloc_info(3). */
     private static final Pattern MALLOC_TOTAL = Pattern.compile("type=\"(\\w+)\"[^>]* size=\"(\\d+)\"");
+
+    private static final Pattern CODE_MALLOC = Pattern.compile("malloc=(\\d+)KB tag=Code\\b");
 
     private ProcessUsage() {}
 
@@ -99,12 +104,27 @@ public final class ProcessUsage {
 
     /** Returns the size of a JVM's live objects after a full GC, in bytes. */
     public static long liveHeap(final long pid) {
-        final String histogram = jcmd(pid, "GC.class_histogram");
-        final Matcher sum = HISTOGRAM_SUM.matcher(histogram);
-        if (!sum.find()) {
-            throw new AssertionError("no sum: " + histogram);
+        return number(HISTOGRAM_SUM, jcmd(pid, "GC.class_histogram"));
+    }
+
+    /** Returns how many objects of a class, given by its binary name, survive a full GC of a JVM. */
+    public static long liveInstances(final long pid, final String className) {
+        final Matcher row = Pattern.compile("(?m)^ *\\d+: +(\\d+) +\\d+ +" + Pattern.quote(className) + "$")
+                .matcher(jcmd(pid, "GC.class_histogram"));
+        return row.find() ? Long.parseLong(row.group(1)) : 0;
+    }
+
+    /** Returns the bytes of {@link #mallocInUse} that describe compiled methods. */
+    public static long mallocForCode(final long pid) {
+        return 1024 * number(CODE_MALLOC, jcmd(pid, "VM.native_memory"));
+    }
+
+    private static long number(final Pattern pattern, final String output) {
+        final Matcher matcher = pattern.matcher(output);
+        if (!matcher.find()) {
+            throw new AssertionError("no match of " + pattern + " in: " + output);
         }
-        return Long.parseLong(sum.group(1));
+        return Long.parseLong(matcher.group(1));
     }
 
     /** Returns the bytes that a JVM has allocated with glibc's malloc and not freed. */
