@@ -69,7 +69,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
     private static final int LARGEST_BYTES = 4_000;
     private static final int PROBE_BYTES = 100;
     private static final int SHARED_MEMORY_KIB = 256 * 1024;
-    /** The time before a round's first fault, in which latency is measured. */
+    /** The time at the start of a round in which latency is measured, before the other clients load the ports and CPUs. */
     private static final int QUIET_MS = 3_000;
     /** 2,000 packets per second. Without a limit, a token that circulates at real-time priority would take all CPUs. */
     private static final SwitchPort PORT = new SwitchPort(24, 300_000, 150_000, 0, 1500);
@@ -181,11 +181,9 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
         final List<ScheduledFault> faults = schedule(random);
         summary.recordStart(faults);
         final FaultRunner runner = new FaultRunner(cluster.network(), PORT, this);
-        store.start();
-        ring.startRecording(Files.createDirectory(directory.resolve("round" + round)));
         replicas.start();
         probes.forEach(RingProbe::takeLatenciesUs);
-        final long startMs = FaultRunner.sleepUntil(RingProbe.nowMs() + QUIET_MS);
+        FaultRunner.sleepUntil(RingProbe.nowMs() + QUIET_MS);
         sample.put(
                 Gauge.DELIVERY_LATENCY,
                 SoakSamples.median(probes.stream()
@@ -193,6 +191,9 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
                         .toList()));
         sample.put(Gauge.COMMIT_LATENCY, SoakSamples.median(replicas.writeLatenciesUs()));
 
+        store.start();
+        ring.startRecording(Files.createDirectory(directory.resolve("round" + round)));
+        final long startMs = RingProbe.nowMs();
         log("round " + round + ", times from " + LocalTime.now().truncatedTo(ChronoUnit.MILLIS), faults);
         store.beginDeployment(round);
         runner.run(faults, startMs);
