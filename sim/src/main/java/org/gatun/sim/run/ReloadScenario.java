@@ -24,6 +24,8 @@ import org.gatun.sim.plan.FaultKind;
  *
  * <ul>
  *   <li>No node leaves that the nodelist keeps, and no two rings without a common node are ever quorate at once.
+ *       If the remaining nodes are a minority, and one still reaches a removed node when that is due to be excluded, they may
+ *       give up their quorum each alone, as the fencing deadline requires.
  *   <li>Adding or removing nodes costs no quorum that both nodelists allow.
  *   <li>A move causes no view, even if the new subnet loses packets from the start or later. No datagram is sent to
  *       the old subnet once it has been down for two token timeouts.
@@ -39,6 +41,9 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
     private static final int KEPT_MIN = 1;
     private static final int VOTES_MAX = 3;
     private static final int TOKEN_MS = 3000;
+    /** The sum of the token timeout and the default consensus timeout. */
+    private static final int EXCLUSION_MS = TOKEN_MS + TOKEN_MS * 6 / 5;
+
     private static final List<Integer> LOSS_PERCENT = List.of(0, 5, 20, 40, 70, 100);
     /** How long a disk takes. The last two outlast the token timeout, and the exclusion of a node. */
     private static final List<Integer> DISK_MS = List.of(1, 100, 100, 1000, 1000, 4000, 9000);
@@ -92,6 +97,8 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
         private List<Integer> kept = List.of();
 
         private boolean keepsQuorum;
+        /** Whether the kept nodes may reach their fencing deadline as a minority, before all have read their files. */
+        private boolean mayReachDeadline;
         /** When a datagram last used another subnet than the configured one. */
         private long oldSubnetNs;
 
@@ -116,6 +123,7 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
         private void move(final Fault slowDisk) {
             kept = List.copyOf(nodelist.keySet());
             keepsQuorum = true;
+            mayReachDeadline = false;
             final long installedNs = cluster.lastInstallNs();
             final int subnet = cluster.revision().subnet() + 1;
             final int lossPercent = ClusterPlan.pick(random, LOSS_PERCENT);
@@ -145,6 +153,11 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
             kept = before.keySet().stream().filter(nodelist::containsKey).toList();
             keepsQuorum =
                     !reweighs && 2 * kept.stream().mapToInt(before::get).sum() > Math.max(sum(before), sum(nodelist));
+            final int slow = slowDisk.culprits().getFirst();
+            mayReachDeadline = !keepsQuorum
+                    && kept.size() < before.size()
+                    && kept.contains(slow)
+                    && slowDisk.level() > EXCLUSION_MS;
             cluster.setNodelist(nodelist, cluster.revision().subnet());
             final long endMs = cluster.nowMs() + slowDisk.level();
             cluster.begin(slowDisk.during(cluster.nowMs(), endMs));
@@ -160,7 +173,6 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
                     new VoteClient(requester).setExpected(sum(nodelist) + 1);
                 }
             }));
-            final int slow = slowDisk.culprits().getFirst();
             if (kept.contains(slow)) {
                 cluster.run(Math.min(slowDisk.level(), TOKEN_MS - 100) - 1);
                 checkVotes(cluster.host(slow), sum(before), before);
@@ -168,6 +180,7 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
             cluster.await("the response to the reload", isDone::get);
             cluster.run(Math.max(0, endMs - cluster.nowMs()) + TOKEN_MS);
             cluster.await("a ring of the remaining nodes", () -> SimCluster.isOneRing(hosts(kept)));
+            mayReachDeadline = false;
             // The removed nodes may take longer to form theirs.
             cluster.run(TOKEN_MS);
             // New nodes that are a majority would be quorate as soon as they meet, so they start one at a time.
@@ -247,7 +260,8 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
                 final long ringSeq,
                 final List<Integer> members,
                 final boolean isQuorate) {
-            if (kept.contains(node) && (!members.containsAll(kept) || keepsQuorum && !isQuorate)) {
+            final boolean isSplit = !members.containsAll(kept) && (isQuorate || !mayReachDeadline);
+            if (kept.contains(node) && (isSplit || keepsQuorum && !isQuorate)) {
                 throw new AssertionError("node " + node + " reports the members " + members
                         + (isQuorate ? "" : " without quorum") + " for the nodelist " + nodelist);
             }
