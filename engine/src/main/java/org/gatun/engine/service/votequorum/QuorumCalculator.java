@@ -72,6 +72,18 @@ final class QuorumCalculator {
         nodes.add(us);
     }
 
+    /**
+     * Returns whether the options count a ring's votes in the same way whichever rings came before it. Otherwise a member
+     * can bring a lower quorum or another tie breaker from its previous ring, and only {@code wait_for_all} keeps it from
+     * using them.
+     */
+    boolean isQuorumIndependentOfHistory() {
+        return device.votes == 0
+                && !settings.lastManStanding()
+                && !settings.allowDownscale()
+                && !settings.tieBreaker().isOn();
+    }
+
     /** Returns whether {@code last_man_standing} is in effect. A member with more than one vote ends it. */
     boolean isLastManStanding() {
         return settings.lastManStanding() && !hasSeenWeightedNode;

@@ -425,8 +425,8 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     @Override
     public void syncActivate() {
         // A count between two members' messages can lack quorum, and so start wait_for_all again on some members only.
-        // C corosync leaves it at that, but uniform delivery needs them to agree. A device's vote may come and go.
-        if (count.waitForAllStatus && hasQuorateMember && count.device.votes == 0) {
+        // C corosync leaves it at that, but uniform delivery needs them to agree.
+        if (count.waitForAllStatus && hasQuorateMember && count.isQuorumIndependentOfHistory()) {
             count.setWaitForAllStatus(false);
         }
         count.recalculate(false, false);
