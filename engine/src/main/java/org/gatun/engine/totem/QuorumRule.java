@@ -4,6 +4,9 @@ package org.gatun.engine.totem;
  * Predicts what becomes of the quorum that this node has last reported, if only some members of its ring remain. The
  * quorum provider supplies it, so that the ring counts votes exactly as the provider does. Implementations are
  * immutable.
+ *
+ * <p>A node counts as quorate here if another member of its ring may have reported quorum, even if it has not itself.
+ * Uniform delivery needs all members of a quorate ring to mark their messages, and to remember that ring.
  */
 public interface QuorumRule {
     /** The rule of a node that has no quorum to lose, or no quorum provider. */

@@ -45,6 +45,9 @@ final class QuorumCalculator {
     boolean quorate;
     int quorum;
     boolean waitForAllStatus;
+    /** Whether all node information since the last synchronisation began has said that its sender waits for all nodes. */
+    boolean areAllWaiting = true;
+
     boolean hasSeenWeightedNode;
     int expectedVotesBarrier;
     int trackingBarrier;
@@ -70,18 +73,6 @@ final class QuorumCalculator {
         us.state = VoteNode.MEMBER;
         us.flags = VoteNode.FLAG_FIRST;
         nodes.add(us);
-    }
-
-    /**
-     * Returns whether the options count a ring's votes in the same way whichever rings came before it. Otherwise a member
-     * can bring a lower quorum or another tie breaker from its previous ring, and only {@code wait_for_all} keeps it from
-     * using them.
-     */
-    boolean isQuorumIndependentOfHistory() {
-        return device.votes == 0
-                && !settings.lastManStanding()
-                && !settings.allowDownscale()
-                && !settings.tieBreaker().isOn();
     }
 
     /** Returns whether {@code last_man_standing} is in effect. A member with more than one vote ends it. */
@@ -213,7 +204,7 @@ final class QuorumCalculator {
 
     /** Returns which sets of current and former members would be quorate. */
     QuorumRule rule() {
-        if (!quorate) {
+        if (!quorate && !mayOtherMembersBeQuorate()) {
             return QuorumRule.NONE;
         }
         // With master_wins, the device's vote for one member makes its partition quorate.
@@ -228,6 +219,17 @@ final class QuorumCalculator {
                 threshold(members),
                 isRegistered ? deviceVotes : 0,
                 settings.twoNode() && memberCount() <= 2 || isRegistered || device.votes > 0);
+    }
+
+    /**
+     * Returns whether only {@code wait_for_all} keeps this node from quorum, and may not keep the others. A count between
+     * two members' messages can lack quorum, and so start the wait again on some members only, as in C corosync.
+     */
+    private boolean mayOtherMembersBeQuorate() {
+        return waitForAllStatus
+                && !areAllWaiting
+                && threshold(previousMembers)
+                        .isMetBy(members, calculate(false, 0).totalVotes());
     }
 
     /** Returns the test of a partition that has split off from the given members. */

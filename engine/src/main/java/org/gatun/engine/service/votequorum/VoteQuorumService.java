@@ -51,8 +51,6 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     private boolean synchronising;
     private boolean processed;
     private boolean registerSent;
-    /** Whether any member has reported quorum since the last synchronisation began. */
-    private boolean hasQuorateMember;
 
     public VoteQuorumService(final QuorumCallback quorumCallback) {
         super(ID, "votequorum", "corosync vote quorum service v1.0", "votequorum");
@@ -299,6 +297,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         final int outdated = node == count.us ? (flags ^ node.flags) & VoteNode.FLAGS_OF_QDEVICE : 0;
         node.flags = flags ^ outdated;
         node.votes = votes;
+        count.areAllWaiting &= node.is(VoteNode.FLAG_WFA_STATUS);
         final boolean isLeaving = node.is(VoteNode.FLAG_LEAVING);
         node.state = isLeaving ? VoteNode.LEAVING : VoteNode.MEMBER;
         final boolean isAuthoritative = !count.quorate && node.is(VoteNode.FLAG_QUORATE);
@@ -325,7 +324,6 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         if (count.settings.waitForAll() && !node.is(VoteNode.FLAG_WFA_STATUS) && node.is(VoteNode.FLAG_QUORATE)) {
             count.setWaitForAllStatus(false);
         }
-        hasQuorateMember |= (flags & (VoteNode.FLAG_QUORATE | VoteNode.FLAG_WFA_STATUS)) == VoteNode.FLAG_QUORATE;
         if (outdated != 0) {
             // The other members have just applied the outdated flags.
             messages.sendNodeInfo(count.us);
@@ -374,7 +372,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         synchronising = true;
         processed = false;
         registerSent = false;
-        hasQuorateMember = false;
+        count.areAllWaiting = true;
         if (members.length > 1) {
             count.us.set(VoteNode.FLAG_FIRST, false);
         }
@@ -424,11 +422,6 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
 
     @Override
     public void syncActivate() {
-        // A count between two members' messages can lack quorum, and so start wait_for_all again on some members only.
-        // C corosync leaves it at that, but uniform delivery needs them to agree.
-        if (count.waitForAllStatus && hasQuorateMember && count.isQuorumIndependentOfHistory()) {
-            count.setWaitForAllStatus(false);
-        }
         count.recalculate(false, false);
         synchronising = false;
         onRecalculated();

@@ -5,6 +5,7 @@ import static org.gatun.engine.service.votequorum.InMemoryQuorumCluster.text;
 import static org.gatun.engine.service.votequorum.InMemoryQuorumCluster.u32;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -219,16 +220,33 @@ final class VoteOptionsTest {
 
     /** The survivors are too few until the newcomer's votes have arrived. The node ids decide the order of the messages. */
     @Test
-    void shouldKeepTheQuorumOnAllMembersWhenANewcomerReplacesANeededOne() {
+    void shouldGiveTheRingAQuorumRuleOnAMemberThatWaitsWhileOthersAreQuorate() {
+        int waiting = 0;
         for (int newcomer = 1; newcomer <= 3; newcomer++) {
             final int first = newcomer == 1 ? 2 : 1;
             final int second = newcomer == 3 ? 2 : 3;
-            startCluster(5, Map.of("wait_for_all", on()))
+            final InMemoryQuorumCluster cluster = startCluster(5, Map.of("wait_for_all", on()))
                     .ring(first, second, 5)
                     .start(newcomer)
                     .ring(newcomer)
-                    .ring(1, 2, 3)
-                    .expect("yes 5 5 3 3", 1, 2, 3);
+                    .ring(1, 2, 3);
+            for (int id = 1; id <= 3; id++) {
+                assertEquals(3, cluster.node(id).ring().quorumRule().quorumVotes());
+                waiting += cluster.isQuorate(id) ? 0 : 1;
+            }
+        }
+        assertNotEquals(0, waiting);
+    }
+
+    /** Otherwise the survivor of a reset would conclude that a quorum has evicted it. */
+    @Test
+    void shouldGiveTheRingNoQuorumRuleIfAllMembersWaitOrAreTooFew() {
+        final InMemoryQuorumCluster cluster =
+                startCluster(5, Map.of("wait_for_all", on())).ring(1, 2);
+        assertEquals(QuorumRule.NONE, cluster.node(1).ring().quorumRule());
+        cluster.start(3).ring(3).ring(1, 2, 3);
+        for (int id = 1; id <= 3; id++) {
+            assertEquals(QuorumRule.NONE, cluster.node(id).ring().quorumRule());
         }
     }
 
