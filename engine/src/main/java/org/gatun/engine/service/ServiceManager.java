@@ -228,8 +228,13 @@ public final class ServiceManager implements TotemGroupListener {
 
     @Override
     public void onUnacknowledgedMessages() {
-        areEventsHeld = true;
-        loaded().forEach(Service::holdEvents);
+        if (sequencer.isQuorate()) {
+            areEventsHeld = true;
+            loaded().forEach(Service::holdEvents);
+        } else {
+            // Only a node that has kept its quorum may carry messages into the next ring.
+            onContestedMessages();
+        }
     }
 
     @Override

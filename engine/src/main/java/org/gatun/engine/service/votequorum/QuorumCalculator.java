@@ -228,6 +228,7 @@ final class QuorumCalculator {
     private boolean mayOtherMembersBeQuorate() {
         return waitForAllStatus
                 && !areAllWaiting
+                && !isRemoved()
                 && threshold(previousMembers)
                         .isMetBy(members, calculate(false, 0).totalVotes());
     }

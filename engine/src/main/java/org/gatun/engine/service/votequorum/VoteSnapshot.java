@@ -5,7 +5,7 @@ import java.util.Map;
 import org.gatun.engine.totem.QuorumRule;
 
 /**
- * The votes of a quorate ring, as {@link QuorumCalculator} has counted them. Immutable.
+ * The votes of a ring that may be quorate, as {@link QuorumCalculator} has counted them. Immutable.
  *
  * @param votes the votes of the nodes that may count, by node id
  * @param deviceVotes the most that the quorum device can add, or 0 if none is registered

@@ -140,6 +140,26 @@ final class ContestedMessagesTest {
         assertEquals(List.of(1), reports(tracker));
     }
 
+    /** The node has waited for all nodes in a ring whose other members were quorate. */
+    @Test
+    void shouldNotCarryMessagesIntoAQuorateRingIfTheNodeHadNoQuorum() {
+        final CpgClient member = new CpgClient(node, 106);
+        final TestSession tracker = track(106);
+        member.join("g");
+        ring.run();
+        member.events();
+        service.onQuorumState(false, new int[] {1});
+        assertEquals(List.of(0), reports(tracker));
+        node.manager().onUnacknowledgedMessages();
+        withoutQuorum.multicast("unconfirmed");
+        ring.run();
+        service.onQuorumState(true, new int[] {1});
+        assertEquals(List.of(), reports(tracker));
+        assertEquals(1, member.events().size());
+        run(10);
+        assertEquals(List.of(1), reports(tracker));
+    }
+
     @Test
     void shouldNotAffectOtherProcesses() {
         assertEquals(1, withoutQuorum.events().size());

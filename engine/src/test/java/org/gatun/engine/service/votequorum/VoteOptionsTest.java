@@ -240,7 +240,7 @@ final class VoteOptionsTest {
 
     /** Otherwise the survivor of a reset would conclude that a quorum has evicted it. */
     @Test
-    void shouldGiveTheRingNoQuorumRuleIfAllMembersWaitOrAreTooFew() {
+    void shouldGiveTheRingNoQuorumRuleIfAllMembersHaveJoinedWaitingOrAreTooFew() {
         final InMemoryQuorumCluster cluster =
                 startCluster(5, Map.of("wait_for_all", on())).ring(1, 2);
         assertEquals(QuorumRule.NONE, cluster.node(1).ring().quorumRule());

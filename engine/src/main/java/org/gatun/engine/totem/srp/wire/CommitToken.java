@@ -48,8 +48,8 @@ public final class CommitToken {
     public int capabilities;
     public final byte[] commitments = new byte[ExitNotice.COMMITMENT_LENGTH * NodeSet.MAX];
     /**
-     * For each member, the sequence number of its last ring that it knows to have been quorate, or 0. It has reported that
-     * quorum, or has seen that another member has.
+     * For each member, the sequence number of its last ring that it knows to have been quorate, or 0. It has counted as
+     * quorate there by its {@code QuorumRule}, or has seen that another member has.
      */
     public final long[] quorateSeq = new long[NodeSet.MAX];
     /** For each member, the sequence number of the ring whose last messages it holds back from its clients, or 0. */
