@@ -61,6 +61,28 @@ final class LinearizabilityChecker {
         checkRealTimeOrder(order, "a token is lower than an earlier one");
     }
 
+    /**
+     * Checks a state that was recovered from a survivor. It has every write that the survivor knew to be committed. It may have
+     * further ones, in an order of its own, because the survivor cannot know which of its last entries the others have committed.
+     *
+     * @param known the highest version that the survivor has seen committed; a call in the history has returned it
+     * @param history the calls on the lost state
+     * @throws AssertionError if the state lacks a known write, or its last write is unknown or has taken effect twice
+     */
+    static void checkRecovered(
+            final long known, final long version, final String value, final List<Operation> history) {
+        final Supplier<String> state =
+                () -> "recovered " + value + " as version " + version + " after version " + known;
+        require(version >= known, state);
+        require(history.stream().anyMatch(call -> call.isWrite() && call.id().equals(value)), state);
+        for (final Operation call : history) {
+            if (call.hasResult() && call.version() <= known) {
+                final boolean isSameValue = value.equals(call.isWrite() ? call.id() : call.observed());
+                require(isSameValue == (call.version() == version), state);
+            }
+        }
+    }
+
     private static void putValue(
             final Map<Long, String> values, final long version, final String value, final Operation call) {
         final String known = values.putIfAbsent(version, value);

@@ -62,6 +62,20 @@ class LinearizabilityCheckerTest {
         check(unknownWrite("late", 50), unknownWrite("x", 1), unknownWrite("y", 2), read(30, 31, 2, "y"));
     }
 
+    /** The survivor has seen version 2. Its own "x" was pending at the cut, and the others committed "c" in its place. */
+    @Test
+    void shouldAllowOnlyTheEntriesAfterTheLastKnownOneToDifferInARecoveredState() {
+        final List<Operation> lost =
+                List.of(FIRST, write("b", 21, 22, 2, "a"), unknownWrite("x", 23), write("c", 24, 40, 3, "b"));
+        LinearizabilityChecker.checkRecovered(2, 2, "b", lost);
+        LinearizabilityChecker.checkRecovered(2, 3, "c", lost);
+        LinearizabilityChecker.checkRecovered(2, 3, "x", lost);
+        assertViolation("recovered a", () -> LinearizabilityChecker.checkRecovered(2, 1, "a", lost));
+        assertViolation("recovered x", () -> LinearizabilityChecker.checkRecovered(2, 2, "x", lost));
+        assertViolation("recovered b", () -> LinearizabilityChecker.checkRecovered(2, 3, "b", lost));
+        assertViolation("recovered y", () -> LinearizabilityChecker.checkRecovered(2, 3, "y", lost));
+    }
+
     @Test
     void shouldRejectALostWrite() {
         assertViolation("two values of one version", () -> check(FIRST, write("b", 30, 40, 1, "-")));

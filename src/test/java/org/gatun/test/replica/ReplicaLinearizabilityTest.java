@@ -178,6 +178,11 @@ class ReplicaLinearizabilityTest {
 
     /** Nodes 4 and 5 acknowledge writes that node 3, the survivor, never receives. */
     private void loseMajority() {
+        final Path survivorHistory = histories.reversed().stream()
+                .filter(file ->
+                        file.startsWith(cluster.engine(3).configuration().getParent()))
+                .findFirst()
+                .orElseThrow();
         final long survivorReadNs = System.nanoTime();
         run(3, "awaitReady");
         isolate(3);
@@ -199,10 +204,14 @@ class ReplicaLinearizabilityTest {
         final String[] recovered = call(5, "read").split(" ");
         final long version = Long.parseLong(recovered[0]);
         assertTrue(lostState.stream().anyMatch(call -> call.version() > version), "no write was lost");
-        // The recovered state is one that the lost state has had, and no older than the survivor's last read.
-        lostState.add(Operation.invoked("recovery", false, survivorReadNs)
-                .returned(System.nanoTime(), version, recovered[1], 0));
         LinearizabilityChecker.check(initialVersion, initialValue, lostState);
+        final String survivor = survivorHistory.getFileName() + "#";
+        final long known = lostState.stream()
+                .filter(call -> call.id().startsWith(survivor) || call.returnedNs() < survivorReadNs)
+                .mapToLong(Operation::version)
+                .max()
+                .orElseThrow();
+        LinearizabilityChecker.checkRecovered(known, version, recovered[1], lostState);
         beginState(version, recovered[1]);
     }
 
