@@ -27,6 +27,7 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     private final List<String> control = new ArrayList<>();
     private final ArrayDeque<Consumer<Reload>> reloads = new ArrayDeque<>();
     private final Map<Integer, String> expectedExits = new HashMap<>();
+    private int[] successors = {};
     private long nowNs;
 
     public TestNode(final TestRing ring, final int nodeId, final Service... services) {
@@ -187,9 +188,14 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
         reloads.remove().accept(result);
     }
 
+    /** Makes the node behave as if a reload had removed it, and left the given nodes. */
+    public void removeInFavourOf(final int... nodeIds) {
+        successors = nodeIds;
+    }
+
     @Override
     public int[] successors() {
-        return new int[0];
+        return successors;
     }
 
     @Override

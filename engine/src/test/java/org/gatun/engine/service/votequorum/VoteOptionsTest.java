@@ -20,6 +20,7 @@ import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.NodeIds;
+import org.gatun.engine.service.TestNode;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
@@ -218,24 +219,52 @@ final class VoteOptionsTest {
         ring.start(3).ring(1, 2, 3).expect("yes 3 3 3 2", 1, 2, 3);
     }
 
-    /** The survivors are too few until the newcomer's votes have arrived. The node ids decide the order of the messages. */
     @Test
     void shouldGiveTheRingAQuorumRuleOnAMemberThatWaitsWhileOthersAreQuorate() {
-        int waiting = 0;
+        int disagreements = 0;
         for (int newcomer = 1; newcomer <= 3; newcomer++) {
-            final int first = newcomer == 1 ? 2 : 1;
-            final int second = newcomer == 3 ? 2 : 3;
-            final InMemoryQuorumCluster cluster = startCluster(5, Map.of("wait_for_all", on()))
-                    .ring(first, second, 5)
-                    .start(newcomer)
-                    .ring(newcomer)
-                    .ring(1, 2, 3);
+            final InMemoryQuorumCluster cluster = replaceANeededNodeWith(newcomer);
+            int quorate = 0;
             for (int id = 1; id <= 3; id++) {
                 assertEquals(3, cluster.node(id).ring().quorumRule().quorumVotes());
-                waiting += cluster.isQuorate(id) ? 0 : 1;
+                quorate += cluster.isQuorate(id) ? 1 : 0;
+            }
+            disagreements += quorate > 0 && quorate < 3 ? 1 : 0;
+        }
+        assertNotEquals(0, disagreements);
+    }
+
+    /** Otherwise removed nodes would remember their ring as quorate, beside that of the remaining nodes. */
+    @Test
+    void shouldGiveTheRingNoQuorumRuleOnWaitingMembersThatAReloadHasRemoved() {
+        for (int newcomer = 1; newcomer <= 3; newcomer++) {
+            final InMemoryQuorumCluster cluster = replaceANeededNodeWith(newcomer);
+            for (int id = 1; id <= 3; id++) {
+                final TestNode node = cluster.node(id);
+                node.removeInFavourOf(4, 5);
+                node.config().put("config.totemconfig_reload_in_progress", on());
+                node.config().put("config.totemconfig_reload_in_progress", ConfigValue.ofU8(0));
+            }
+            cluster.wire().run();
+            for (int id = 1; id <= 3; id++) {
+                assertEquals(QuorumRule.NONE, cluster.node(id).ring().quorumRule());
             }
         }
-        assertNotEquals(0, waiting);
+    }
+
+    /**
+     * Returns a cluster of five with {@code wait_for_all}, in which node 5 has left a ring of three just as the newcomer has
+     * joined it. The survivors are too few until the newcomer's votes have arrived. The node ids decide the order of the
+     * messages.
+     */
+    private static InMemoryQuorumCluster replaceANeededNodeWith(final int newcomer) {
+        final int first = newcomer == 1 ? 2 : 1;
+        final int second = newcomer == 3 ? 2 : 3;
+        return startCluster(5, Map.of("wait_for_all", on()))
+                .ring(first, second, 5)
+                .start(newcomer)
+                .ring(newcomer)
+                .ring(1, 2, 3);
     }
 
     /** Otherwise the survivor of a reset would conclude that a quorum has evicted it. */
