@@ -16,22 +16,29 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bench hop}: measures what the engines spend on each datagram, with the clean network and the latency load of
+ * {@code bench hop}: measures what the engines spend on each datagram, with the networks and the latency load of
  * {@link NetworkBenchmark}. CPU time and latency are measured first, with nothing attached to the engines. Each counter
  * then has its own period under the same load.
  */
 @Command(
         name = "hop",
         description = "Measures the engines' CPU time, instructions, system calls and heap allocation per datagram "
-                + "sent, on the clean network of 'bench network'. Needs root, and perf for instructions and "
+                + "sent, on the networks of 'bench network'. Needs root, and perf for instructions and "
                 + "system calls.")
 public final class HopBenchmark extends Comparison {
-    private static final NetworkScenario NETWORK = NetworkScenario.parse("clean");
     private static final int MESSAGE_BYTES = 64;
     /** The time for the load generators to connect and join. */
     private static final double SETTLE_S = 0.5;
     /** The time by which the second load outlasts the counting periods. */
     private static final double SPARE_S = 120;
+
+    @Option(
+            names = "--rows",
+            split = ",",
+            paramLabel = "ROW",
+            defaultValue = "clean",
+            description = NetworkScenario.HELP)
+    private List<NetworkScenario> scenarios;
 
     @Option(
             names = "--rates",
@@ -50,6 +57,9 @@ public final class HopBenchmark extends Comparison {
     @Option(names = "--warmup", defaultValue = "2", description = "Warm-up time in seconds, at the same rate.")
     private double warmup;
 
+    @Option(names = "--no-counters", description = "Skip instructions, system calls and heap allocation.")
+    private boolean skipsCounters;
+
     @Mixin
     private CpuSleepPreventer sleepPreventer;
 
@@ -67,29 +77,32 @@ public final class HopBenchmark extends Comparison {
                 seconds >= 1 && warmup >= SETTLE_S && rates.stream().allMatch(rate -> rate >= 1 && rate <= 10_000),
                 "--seconds must be at least 1, --warmup at least " + SETTLE_S + ", and --rates between 1 and 10000");
         availableEvents = Stream.of(PerfCounter.INSTRUCTIONS, PerfCounter.SYSCALLS)
-                .filter(PerfCounter::isAvailable)
+                .filter(event -> !skipsCounters && PerfCounter.isAvailable(event))
                 .toList();
-        return NETWORK.description("") + sleepPreventer.description() + "; Poisson arrivals; " + seconds + " s after "
-                + warmup + " s of warm-up";
+        return "Poisson arrivals" + sleepPreventer.description() + "; " + seconds + " s after " + warmup
+                + " s of warm-up";
     }
 
     @Override
     void measure(final int round, final List<Contender> order) {
-        sleepPreventer.run(() -> rates.forEach(rate -> {
-            final String row = rate + " requests a second from each node";
-            order.forEach(contender -> add(row, contender, round, measure(contender, rate)));
-        }));
+        sleepPreventer.run(() -> scenarios.forEach(scenario -> rates.forEach(rate -> {
+            final String row = scenario + " with " + rate + " requests a second from each node";
+            order.forEach(contender -> add(row, contender, round, measure(scenario, contender, rate)));
+        })));
     }
 
-    private Map<Metric, Double> measure(final Contender contender, final int rate) {
+    private Map<Metric, Double> measure(final NetworkScenario scenario, final Contender contender, final int rate) {
         final Cluster cluster = cluster(
-                contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), NETWORK.nodes(), NETWORK::createNetwork);
+                contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), scenario.nodes(), scenario::createNetwork);
         final Future<?> watchdog = watchdog(contender.text(), warmup + 2 * seconds);
         try (MeasuredRing measured = new LibcpgRing(cluster)) {
             measured.start();
             final List<Long> pids = measured.pids().boxed().toList();
             final Map<Metric, Double> values = measureTimes(measured, pids, rate);
             values.put(Metric.FINAL_MIB, measured.residentMib());
+            if (skipsCounters) {
+                return values;
+            }
 
             startLoad(measured, "-counted", rate, 0, seconds + SPARE_S);
             sleep(SETTLE_S);
@@ -129,7 +142,7 @@ public final class HopBenchmark extends Comparison {
     private static List<LoadProcess> startLoad(
             final MeasuredRing measured, final String suffix, final int rate, final double warmS, final double loadS) {
         final Load load = new Load("poisson", MESSAGE_BYTES, warmS, loadS, 1_000_000 / rate);
-        return IntStream.rangeClosed(1, NETWORK.nodes())
+        return IntStream.rangeClosed(1, (int) measured.pids().count())
                 .mapToObj(node -> measured.run(node, MeasuredRing.GROUP + suffix, load))
                 .toList();
     }

@@ -9,12 +9,11 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.gatun.bench.compare.MeasuredRing.Load;
-import org.gatun.test.hosts.SwitchedNetwork;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bench network}: measures rings on a {@link SwitchedNetwork}. The engines have default timers but no real-time
+ * {@code bench network}: measures rings in a {@link NetworkScenario}. The engines have default timers but no real-time
  * priority, with which they would starve the switch.
  */
 @Command(
@@ -33,8 +32,7 @@ public final class NetworkBenchmark extends Comparison {
             paramLabel = "ROW",
             defaultValue = "clean,loss=0.1,loss=1,loss=5,rate=100:queue=64,delay=2,delay=0.5,delay=0.5:nodes=5,"
                     + "delay=0.5:nodes=8",
-            description = "The networks. 'clean' is nodes=3:delay=0.1:loss=0:rate=1000:queue=512, and any other row "
-                    + "lists its differences from that. The units are ms one way, percent, Mbit/s and KiB.")
+            description = NetworkScenario.HELP)
     private List<NetworkScenario> scenarios;
 
     @Option(

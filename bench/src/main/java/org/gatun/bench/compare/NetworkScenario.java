@@ -6,16 +6,26 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.gatun.test.engines.CPrograms;
+import org.gatun.test.hosts.BridgedNetwork;
+import org.gatun.test.hosts.Network;
 import org.gatun.test.hosts.SwitchPort;
 import org.gatun.test.hosts.SwitchedNetwork;
 
 /**
  * A row of the network benchmark: a ring size and the properties of its network. Its text form is {@code clean}, or the
- * differences from it, as in {@code delay=0.5:nodes=8}. Immutable.
+ * differences from it, as in {@code delay=0.5:nodes=8}. A kernel bridge without the switch is {@code bridge}, or
+ * {@code bridge:nodes=2}. Immutable.
  */
 public record NetworkScenario(Map<String, Double> parameters) {
     static final String NODES = "nodes";
     static final String LOSS = "loss";
+    /** The description of an option that takes scenarios. */
+    static final String HELP =
+            "The networks. 'clean' is nodes=3:delay=0.1:loss=0:rate=1000:queue=512, and any other row "
+                    + "lists its differences from that. The units are ms one way, percent, Mbit/s and KiB. "
+                    + "'bridge' or 'bridge:nodes=N' is a kernel bridge, without the switch in user space.";
+
+    private static final String BRIDGE = "bridge";
 
     private static final Map<String, Double> CLEAN =
             Map.of(NODES, 3.0, "delay", 0.1, LOSS, 0.0, "rate", 1000.0, "queue", 512.0);
@@ -25,7 +35,12 @@ public record NetworkScenario(Map<String, Double> parameters) {
     /** Parses the text form, or throws {@link IllegalArgumentException}. */
     public static NetworkScenario parse(final String text) {
         final Map<String, Double> parameters = new HashMap<>(CLEAN);
-        for (final String part : text.equals("clean") ? new String[0] : text.split(":", -1)) {
+        String differences = text;
+        if (text.matches(BRIDGE + "(:nodes=[^:]*)?")) {
+            parameters.put(BRIDGE, 1.0);
+            differences = "delay=0" + text.substring(BRIDGE.length());
+        }
+        for (final String part : text.equals("clean") ? new String[0] : differences.split(":", -1)) {
             final String[] pair = part.split("=", -1);
             if (pair.length != 2 || parameters.replace(pair[0], Double.valueOf(pair[1])) == null) {
                 throw new IllegalArgumentException("expected nodes=, delay=, loss=, rate= or queue=: " + part);
@@ -47,8 +62,15 @@ public record NetworkScenario(Map<String, Double> parameters) {
         return parameters.get(NODES).intValue();
     }
 
-    /** Creates hosts whose switch has the properties of this scenario, with another loss pattern each time. */
-    SwitchedNetwork createNetwork(final int hosts) {
+    private boolean isBridge() {
+        return parameters.containsKey(BRIDGE);
+    }
+
+    /** Creates hosts whose network has the properties of this scenario, with another loss pattern each time. */
+    Network createNetwork(final int hosts) {
+        if (isBridge()) {
+            return new BridgedNetwork(hosts);
+        }
         final SwitchedNetwork network = new SwitchedNetwork(hosts, System.nanoTime(), CPrograms.netSwitch());
         network.setFaults(link ->
                 link.withDelay(Math.round(parameters.get("delay") * 1e6)).withLoss(parameters.get(LOSS) / 100));
@@ -64,6 +86,9 @@ public record NetworkScenario(Map<String, Double> parameters) {
 
     /** Describes this scenario with its physical limits. */
     String heading() {
+        if (isBridge()) {
+            return this + ": " + description("");
+        }
         final double megabytesPerS = parameters.get("rate") / 8 * UDP_EFFICIENCY * (1 - parameters.get(LOSS) / 100);
         return this + ": " + description("") + "; physical limits: round trip " + Results.number(minRoundTripMs())
                 + " ms, " + Results.number(megabytesPerS) + " MB/s";
@@ -83,13 +108,20 @@ public record NetworkScenario(Map<String, Double> parameters) {
 
     /** Describes the parameters with their units, except for {@link #NODES} or {@link #LOSS} if it is named. */
     String description(final String omitted) {
-        return (omitted.equals(NODES) ? "" : nodes() + " nodes, ")
+        final String nodes = omitted.equals(NODES) ? "" : nodes() + " nodes, ";
+        if (isBridge()) {
+            return nodes + "kernel bridge";
+        }
+        return nodes
                 + (omitted.equals(LOSS) ? "" : text(LOSS) + " % loss, ") + text("delay") + " ms one-way delay, "
                 + text("rate") + " Mbit/s, " + text("queue") + " KiB queue";
     }
 
     @Override
     public String toString() {
+        if (isBridge()) {
+            return BRIDGE + ":nodes=" + nodes();
+        }
         final StringJoiner text = new StringJoiner(":").setEmptyValue("clean");
         new TreeMap<>(parameters).forEach((name, value) -> {
             if (!value.equals(CLEAN.get(name))) {

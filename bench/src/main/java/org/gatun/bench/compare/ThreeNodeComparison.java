@@ -74,7 +74,7 @@ abstract class ThreeNodeComparison extends Comparison {
             cluster = contender.hasEngines()
                     ? cluster(contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), NODES, scenario::createNetwork)
                     : null;
-            network = cluster == null ? scenario.createNetwork(NODES) : cluster.network();
+            network = cluster == null ? (SwitchedNetwork) scenario.createNetwork(NODES) : cluster.network();
         }
 
         /** Starts the processes, and passes the values of all rows to {@link #add}. */

@@ -123,8 +123,17 @@ class ResultsTest {
     }
 
     @Test
+    void shouldParseBridgeWithNodeCount() {
+        assertEquals(
+                "bridge:nodes=3: 3 nodes, kernel bridge",
+                NetworkScenario.parse("bridge").heading());
+        assertEquals("bridge:nodes=2", NetworkScenario.parse("bridge:nodes=2").toString());
+    }
+
+    @Test
     void shouldRejectInvalidRows() {
-        for (final String row : List.of("", "los=1", "loss", "loss=100", "nodes=1", "nodes=2.5", "rate=0")) {
+        for (final String row : List.of(
+                "", "los=1", "loss", "loss=100", "nodes=1", "nodes=2.5", "rate=0", "bridge:loss=1", "bridge=1")) {
             assertThrows(IllegalArgumentException.class, () -> NetworkScenario.parse(row), row);
         }
     }
