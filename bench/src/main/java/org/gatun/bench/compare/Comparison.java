@@ -45,7 +45,8 @@ abstract class Comparison implements Callable<Integer> {
                 "TUNED is C corosync with short retransmission timers and small frames. MIXED alternates C corosync and "
                         + "Gatun nodes. JGROUPS is a library inside the load programs, without IPC, encryption or real-time "
                         + "priority; its CPU time and memory include theirs. LARGE_WINDOW is C corosync with "
-                        + "window_size 1000 and max_messages 200."
+                        + "window_size 1000 and max_messages 200. MINIMAL is a lower limit: a process on each node that orders "
+                        + "datagrams, without encryption, retransmission or membership."
             })
     List<Contender> contenders;
 
@@ -112,7 +113,8 @@ abstract class Comparison implements Callable<Integer> {
 
     /** Returns whether this command can measure a contender. */
     boolean supports(final Contender contender) {
-        return contender != Contender.EMBEDDED && contender != Contender.ZOOKEEPER && contender != Contender.ETCD;
+        return !List.of(Contender.MINIMAL, Contender.EMBEDDED, Contender.ZOOKEEPER, Contender.ETCD)
+                .contains(contender);
     }
 
     /** Returns the file that receives the values of each run. */
@@ -190,19 +192,16 @@ abstract class Comparison implements Callable<Integer> {
         return cluster;
     }
 
-    /**
-     * Creates a ring to measure.
-     *
-     * @param network creates the network for a number of hosts
-     */
-    final MeasuredRing createRing(
-            final Contender contender,
-            final ClusterSettings settings,
-            final int nodes,
-            final IntFunction<Network> network) {
-        return contender.hasEngines()
-                ? new LibcpgRing(cluster(contender, settings, nodes, network))
-                : new JGroupsRing(network.apply(nodes), jvmOptions);
+    /** Creates a ring with the default timers, without starting it. */
+    final MeasuredRing createRing(final NetworkScenario scenario, final Contender contender) {
+        final int nodes = scenario.nodes();
+        return switch (contender) {
+            case JGROUPS -> new JGroupsRing(scenario.createNetwork(nodes), jvmOptions);
+            case MINIMAL -> new MinimalRing(scenario.createNetwork(nodes));
+            default ->
+                new LibcpgRing(cluster(
+                        contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), nodes, scenario::createNetwork));
+        };
     }
 
     final void add(final String row, final Contender contender, final int round, final Map<Metric, Double> values) {
@@ -228,7 +227,7 @@ abstract class Comparison implements Callable<Integer> {
 
     /** Rejects contenders that have no engine process. */
     final void requireEngines() {
-        require(contenders.stream().allMatch(Contender::hasEngines), "JGROUPS has no engine to measure");
+        require(!contenders.contains(Contender.JGROUPS), "JGROUPS has no engine to measure");
     }
 
     /** Kills all child processes if a run takes much longer than its loads, unless the result is cancelled. */

@@ -19,6 +19,8 @@ enum Contender {
     BASELINE("Gatun, baseline", "G"),
     /** C corosync with limits of flow control that let it send more in each rotation. */
     LARGE_WINDOW("C corosync, large window", "C"),
+    /** The lower limit of {@code udporder.c}. It supports only latency loads, and no loss. */
+    MINIMAL("minimal UDP ordering", ""),
     /** The engine of this checkout inside each replica's process. Only a {@link ThreeNodeComparison} supports it. */
     EMBEDDED("Gatun, embedded", "G"),
     /** ZooKeeper servers with Curator clients. Only {@link CoordinationBenchmark} supports it. */

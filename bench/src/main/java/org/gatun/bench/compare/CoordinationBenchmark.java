@@ -146,8 +146,8 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
     }
 
     @Override
-    Nodes createNodes(final Contender contender, final int round) {
-        return new Service(contender, round);
+    Nodes createNodes(final Contender contender) {
+        return new Service(contender);
     }
 
     private final class Service extends Nodes {
@@ -162,12 +162,12 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
                         jvmOptions.stream())
                 .toList();
 
-        Service(final Contender contender, final int round) {
-            super(contender, round);
+        Service(final Contender contender) {
+            super(contender);
         }
 
         @Override
-        void measure() {
+        public void start() {
             if (cluster == null) {
                 network.hosts().forEach(host -> servers.put(host.index(), startServer(host)));
             } else if (contender != Contender.EMBEDDED) {
@@ -177,10 +177,19 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             }
             network.hosts().forEach(host -> members.put(host.index(), startClient(host.index())));
             members.values().forEach(LoadProcess::awaitReady);
-            warmUp(warmup);
+        }
+
+        @Override
+        void measure(final boolean isFirstUse, final boolean isLastUse) {
+            if (isFirstUse) {
+                warmUp(warmup);
+            }
             selected(Row.PUT, Row.GET, Row.LOCK).forEach(this::latency);
             if (rows.contains(Row.UNLOCK)) {
                 unlock();
+            }
+            if (!isLastUse) {
+                return;
             }
             if (cluster == null) {
                 failTogether(selected(Row.KILL, Row.KILL_SAME_NODE, Row.HANG, Row.HOST));

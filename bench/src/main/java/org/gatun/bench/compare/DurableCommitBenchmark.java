@@ -57,31 +57,43 @@ public final class DurableCommitBenchmark extends ThreeNodeComparison {
     }
 
     @Override
-    Nodes createNodes(final Contender contender, final int round) {
-        return new Replicas(contender, round);
+    Nodes createNodes(final Contender contender) {
+        return new Replicas(contender);
     }
 
     private final class Replicas extends Nodes {
         /** The median latency of one client, by node id. */
         private final Map<Integer, Double> p50Us = new TreeMap<>();
 
-        Replicas(final Contender contender, final int round) {
-            super(contender, round);
+        Replicas(final Contender contender) {
+            super(contender);
+        }
+
+        private boolean hasDaemons() {
+            return cluster != null && contender != Contender.EMBEDDED;
         }
 
         @Override
-        void measure() {
-            final boolean hasDaemons = cluster != null && contender != Contender.EMBEDDED;
-            if (hasDaemons) {
+        public void start() {
+            if (hasDaemons()) {
                 cluster.start();
             }
             network.hosts().forEach(this::start);
             members.values().forEach(LoadProcess::awaitReady);
-            warmUp(warmup);
+        }
+
+        @Override
+        void measure(final boolean isFirstUse, final boolean isLastUse) {
+            if (isFirstUse) {
+                warmUp(warmup);
+            }
             measureLatencies();
             load(inFlight + " in flight on the leader", this::throughput);
+            if (!isLastUse) {
+                return;
+            }
             final int killed = outage("leader killed", false);
-            if (hasDaemons) {
+            if (hasDaemons()) {
                 start(network.host(killed)).awaitReady();
                 warmUp(warmup / 4);
                 outage("leader and its engine killed", true);
@@ -89,6 +101,7 @@ public final class DurableCommitBenchmark extends ThreeNodeComparison {
         }
 
         private void measureLatencies() {
+            p50Us.clear();
             load("one client on the leader", this::latency);
             load("one client on a follower", leader -> latency(follower(leader)));
             load("one client: mean of the three nodes", leader -> {

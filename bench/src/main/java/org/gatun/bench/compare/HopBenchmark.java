@@ -3,13 +3,10 @@ package org.gatun.bench.compare;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.gatun.bench.compare.MeasuredRing.Load;
-import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineKind;
-import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.ProcessUsage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,6 +60,9 @@ public final class HopBenchmark extends Comparison {
     @Mixin
     private CpuSleepPreventer sleepPreventer;
 
+    @Mixin
+    private final RingPool<MeasuredRing> rings = new RingPool<>(this::createRing);
+
     private List<String> availableEvents;
 
     /** Creates the command with its defaults. */
@@ -80,45 +80,53 @@ public final class HopBenchmark extends Comparison {
                 .filter(event -> !skipsCounters && PerfCounter.isAvailable(event))
                 .toList();
         return "Poisson arrivals" + sleepPreventer.description() + "; " + seconds + " s after " + warmup
-                + " s of warm-up";
+                + " s of warm-up" + rings.description();
+    }
+
+    @Override
+    boolean supports(final Contender contender) {
+        return contender == Contender.MINIMAL || super.supports(contender);
+    }
+
+    @Override
+    void measureRounds() {
+        rings.run(scenarios, contenders, super::measureRounds);
     }
 
     @Override
     void measure(final int round, final List<Contender> order) {
         sleepPreventer.run(() -> scenarios.forEach(scenario -> rates.forEach(rate -> {
             final String row = scenario + " with " + rate + " requests a second from each node";
-            order.forEach(contender -> add(row, contender, round, measure(scenario, contender, rate)));
+            order.forEach(contender -> rings.use(
+                    scenario,
+                    contender,
+                    warmup + 2 * seconds,
+                    measured -> add(row, contender, round, measure(measured, contender, rate))));
         })));
     }
 
-    private Map<Metric, Double> measure(final NetworkScenario scenario, final Contender contender, final int rate) {
-        final Cluster cluster = cluster(
-                contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), scenario.nodes(), scenario::createNetwork);
-        final Future<?> watchdog = watchdog(contender.text(), warmup + 2 * seconds);
-        try (MeasuredRing measured = new LibcpgRing(cluster)) {
-            measured.start();
-            final List<Long> pids = measured.pids().boxed().toList();
-            final Map<Metric, Double> values = measureTimes(measured, pids, rate);
-            values.put(Metric.FINAL_MIB, measured.residentMib());
-            if (skipsCounters) {
-                return values;
-            }
-
-            startLoad(measured, "-counted", rate, 0, seconds + SPARE_S);
-            sleep(SETTLE_S);
-            values.put(Metric.INSTRUCTIONS_PER_DATAGRAM, eventsPerDatagram(PerfCounter.INSTRUCTIONS, pids));
-            values.put(Metric.SYSCALLS_PER_DATAGRAM, eventsPerDatagram(PerfCounter.SYSCALLS, pids));
-            final List<Long> jvms = cluster.engines().stream()
-                    .filter(engine -> engine.kind() == EngineKind.GATUN)
-                    .map(EngineUnderTest::pid)
-                    .toList();
-            if (!jvms.isEmpty()) {
-                values.put(Metric.HEAP_BYTES_PER_DATAGRAM, heapBytesPerDatagram(jvms));
-            }
+    private Map<Metric, Double> measure(final MeasuredRing measured, final Contender contender, final int rate) {
+        final List<Long> pids = measured.pids().boxed().toList();
+        final Map<Metric, Double> values = measureTimes(measured, pids, rate);
+        values.put(Metric.FINAL_MIB, measured.residentMib());
+        // A load that is stopped halfway would leave frames in flight, and MINIMAL has no groups to separate them.
+        if (skipsCounters || contender == Contender.MINIMAL) {
             return values;
-        } finally {
-            watchdog.cancel(false);
         }
+
+        startLoad(measured, "-counted", rate, 0, seconds + SPARE_S);
+        sleep(SETTLE_S);
+        values.put(Metric.INSTRUCTIONS_PER_DATAGRAM, eventsPerDatagram(PerfCounter.INSTRUCTIONS, pids));
+        values.put(Metric.SYSCALLS_PER_DATAGRAM, eventsPerDatagram(PerfCounter.SYSCALLS, pids));
+        final List<Long> jvms = IntStream.range(0, pids.size())
+                .filter(i ->
+                        contender.hasEngines() && contender.mix(pids.size()).kind(i + 1) == EngineKind.GATUN)
+                .mapToObj(pids::get)
+                .toList();
+        if (!jvms.isEmpty()) {
+            values.put(Metric.HEAP_BYTES_PER_DATAGRAM, heapBytesPerDatagram(jvms));
+        }
+        return values;
     }
 
     private Map<Metric, Double> measureTimes(final MeasuredRing measured, final List<Long> pids, final int rate) {

@@ -15,8 +15,10 @@ final class LibcpgRing implements MeasuredRing {
     private final Path program =
             CPrograms.buildLibcpgProgram(CheckoutPaths.root().resolve("bench/src/main/c/cpgload.c"));
     private final Cluster cluster;
-    /** The programs stay in their groups until the end, because a departure would add traffic to the next load. */
+    /** The programs stay in their groups until the end of a run, because a departure would add traffic to the next load. */
     private final List<LoadProcess> programs = new ArrayList<>();
+    /** Gives each run new groups, because the engines may not yet have removed the members of the last one. */
+    private int runs;
 
     LibcpgRing(final Cluster cluster) {
         this.cluster = cluster;
@@ -39,7 +41,15 @@ final class LibcpgRing implements MeasuredRing {
     @Override
     public LoadProcess run(final int nodeId, final String group, final Load load) {
         final int nodes = cluster.engines().size();
-        return cpgload(nodeId, load.mode(), group, load.bytes(), load.warmS(), load.seconds(), load.pauseUs(), nodes);
+        return cpgload(
+                nodeId, load.mode(), group + runs, load.bytes(), load.warmS(), load.seconds(), load.pauseUs(), nodes);
+    }
+
+    @Override
+    public void stopLoads() {
+        programs.forEach(LoadProcess::close);
+        programs.clear();
+        runs++;
     }
 
     @Override
@@ -58,7 +68,7 @@ final class LibcpgRing implements MeasuredRing {
 
     @Override
     public void close() {
-        programs.forEach(LoadProcess::close);
+        stopLoads();
         cluster.close();
     }
 }

@@ -5,15 +5,12 @@ import java.util.stream.LongStream;
 import org.gatun.test.engines.ProcessUsage;
 
 /** A ring under benchmark. Not thread-safe. */
-interface MeasuredRing extends AutoCloseable {
+interface MeasuredRing extends RingPool.Ring {
     /** The prefix of the names of the loads' process groups. */
     String GROUP = "gatun-bench";
 
-    /** The arguments of a load that runs on all nodes, {@code poisson} or {@code flood}; see {@code cpgload.c}. */
+    /** The arguments of a load that runs on all nodes, such as {@code poisson}; see {@code cpgload.c}. */
     record Load(String mode, int bytes, double warmS, double seconds, long pauseUs) {}
-
-    /** Starts all nodes and waits until they form one ring. */
-    void start();
 
     /**
      * Starts a load on a node, and returns the process that prints its result.
@@ -32,7 +29,4 @@ interface MeasuredRing extends AutoCloseable {
     default double residentMib() {
         return pids().map(ProcessUsage::residentKib).max().orElseThrow() / 1024.0;
     }
-
-    @Override
-    void close();
 }

@@ -5,11 +5,11 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.gatun.bench.compare.MeasuredRing.Load;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -70,6 +70,9 @@ public final class NetworkBenchmark extends Comparison {
                     + "Needs fontconfig and an installed font.")
     private Path report;
 
+    @Mixin
+    private final RingPool<MeasuredRing> rings = new RingPool<>(this::createRing);
+
     /** Creates the command with its defaults. */
     public NetworkBenchmark() {
         super(3, Contender.COROSYNC, Contender.TUNED, Contender.GATUN, Contender.MIXED, Contender.JGROUPS);
@@ -79,9 +82,14 @@ public final class NetworkBenchmark extends Comparison {
     String prepare() {
         require(seconds > 0 && warmup >= 0 && messageRate > 0, "--seconds, --warmup or --message-rate is out of range");
         require(jgroupsWarmup >= 0, "--jgroups-warmup must not be negative");
+        require(
+                !contenders.contains(Contender.MINIMAL)
+                        || scenarios.stream().allMatch(row -> row.parameters().get(NetworkScenario.LOSS) == 0),
+                "MINIMAL cannot recover from loss");
         return "Poisson arrivals on all nodes, " + messageRate + " messages a second in total; " + seconds + " s after "
                 + warmup + " s of warm-up"
-                + (contenders.contains(Contender.JGROUPS) ? " (JGroups: " + jgroupsWarmup + " s more)" : "");
+                + (contenders.contains(Contender.JGROUPS) ? " (JGroups: " + jgroupsWarmup + " s more)" : "")
+                + rings.description();
     }
 
     @Override
@@ -98,44 +106,49 @@ public final class NetworkBenchmark extends Comparison {
     }
 
     @Override
+    boolean supports(final Contender contender) {
+        return contender == Contender.MINIMAL || super.supports(contender);
+    }
+
+    @Override
+    void measureRounds() {
+        rings.run(scenarios, contenders, super::measureRounds);
+    }
+
+    @Override
     void measure(final int round, final List<Contender> order) {
         for (final NetworkScenario scenario : scenarios) {
-            order.forEach(contender -> add(scenario.toString(), contender, round, measure(scenario, contender)));
+            order.forEach(contender -> add(scenario.toString(), contender, round, measure(scenario, contender, round)));
         }
     }
 
-    /** Measures a new ring. If the ring fails, reports that and returns the values measured until then. */
-    private Map<Metric, Double> measure(final NetworkScenario scenario, final Contender contender) {
+    /** Measures a ring. If the ring fails, reports that and returns the values measured until then. */
+    private Map<Metric, Double> measure(final NetworkScenario scenario, final Contender contender, final int round) {
         final int nodes = scenario.nodes();
         final Map<Metric, Double> values = new EnumMap<>(Metric.class);
-        final MeasuredRing measured =
-                createRing(contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), nodes, scenario::createNetwork);
-        final Future<?> watchdog =
-                watchdog(scenario + ", " + contender.text(), jgroupsWarmup + 1.5 * (warmup + seconds));
-        try (measured) {
-            measured.start();
-            if (contender == Contender.JGROUPS) {
-                runOnAll(measured, nodes, poisson(nodes, JIT_WARMUP_RATE, jgroupsWarmup, 0));
-            }
-            final List<Long> before = measured.memberships();
-            values.putAll(latencies(runOnAll(measured, nodes, poisson(nodes, messageRate, warmup, seconds))));
-            values.put(Metric.MEMBERSHIP_CHANGES, changes(before, measured.memberships()));
-            if (latencyOnly) {
-                return values;
-            }
-            final Load flood = new Load("flood", THROUGHPUT_BYTES, warmup / 2, seconds / 2, 0);
-            final double slowest = runOnAll(measured, nodes, flood).stream()
-                    .mapToDouble(Double::parseDouble)
-                    .min()
-                    .orElseThrow();
-            values.put(Metric.MEMBERSHIP_CHANGES, changes(before, measured.memberships()));
-            values.put(Metric.MB_PER_S, Math.round(slowest * THROUGHPUT_BYTES) / 1e6);
+        try {
+            rings.use(scenario, contender, jgroupsWarmup + 1.5 * (warmup + seconds), measured -> {
+                if (contender == Contender.JGROUPS && rings.isFirstUse(round)) {
+                    runOnAll(measured, nodes, poisson(nodes, JIT_WARMUP_RATE, jgroupsWarmup, 0));
+                }
+                final List<Long> before = measured.memberships();
+                values.putAll(latencies(runOnAll(measured, nodes, poisson(nodes, messageRate, warmup, seconds))));
+                values.put(Metric.MEMBERSHIP_CHANGES, changes(before, measured.memberships()));
+                if (latencyOnly || contender == Contender.MINIMAL) {
+                    return;
+                }
+                final Load flood = new Load("flood", THROUGHPUT_BYTES, warmup / 2, seconds / 2, 0);
+                final double slowest = runOnAll(measured, nodes, flood).stream()
+                        .mapToDouble(Double::parseDouble)
+                        .min()
+                        .orElseThrow();
+                values.put(Metric.MEMBERSHIP_CHANGES, changes(before, measured.memberships()));
+                values.put(Metric.MB_PER_S, Math.round(slowest * THROUGHPUT_BYTES) / 1e6);
+            });
         } catch (final RuntimeException | AssertionError e) {
             values.remove(Metric.MB_PER_S);
             values.put(Metric.FAILURES, 1.0);
             System.err.println("failed: " + scenario + ", " + contender.text() + ": " + e);
-        } finally {
-            watchdog.cancel(false);
         }
         return values;
     }

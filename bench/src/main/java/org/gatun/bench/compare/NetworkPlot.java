@@ -50,7 +50,8 @@ final class NetworkPlot {
             new Color(0xcc79a7),
             new Color(0x009e73),
             new Color(0x56b4e9),
-            new Color(0xd55e00));
+            new Color(0xd55e00),
+            new Color(0x999933));
     private static final List<Panel> PANELS = List.of(
             new Panel(Metric.TRIP_P50_MS, "", "round trip p50", true),
             new Panel(Metric.TRIP_P99_MS, "", "round trip p99", true),

@@ -58,6 +58,12 @@ public final class WritersBenchmark extends Comparison {
                     + "Needs fontconfig and an installed font.")
     private Path report;
 
+    @Option(
+            names = "--age",
+            paramLabel = "SECONDS",
+            description = "The time for which the rings of each size are idle before their first load.")
+    private double ageS;
+
     private final Map<Contender, LibcpgRing> rings = new EnumMap<>(Contender.class);
     private NetworkScenario scenario;
     private int groups;
@@ -71,8 +77,11 @@ public final class WritersBenchmark extends Comparison {
     String prepare() {
         requireEngines();
         require(nodeCounts.stream().allMatch(nodes -> nodes >= WRITER), "--nodes must be at least " + WRITER);
-        require(seconds > 0 && warmup >= 0 && delayMs >= 0, "--seconds, --warmup or --delay is out of range");
-        return "each writer waits for its message; " + seconds + " s after " + warmup + " s of warm-up";
+        require(
+                seconds > 0 && warmup >= 0 && ageS >= 0 && delayMs >= 0,
+                "--seconds, --warmup, --age or --delay is out of range");
+        return "each writer waits for its message; " + seconds + " s after " + warmup + " s of warm-up"
+                + (ageS > 0 ? "; rings idle for " + ageS + " s" : "");
     }
 
     @Override
@@ -103,6 +112,7 @@ public final class WritersBenchmark extends Comparison {
                                     scenario::createNetwork)));
                     rings.get(contender).start();
                 }
+                sleep(ageS);
                 contenders.forEach(contender ->
                         write(contender, nodes, allSizes.getFirst(), (double) SETTLE_S / contenders.size()));
                 super.measureRounds();
