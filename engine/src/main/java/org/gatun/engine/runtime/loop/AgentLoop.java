@@ -15,6 +15,9 @@ import org.gatun.engine.worker.Agent;
  * work must call {@link #wake}, or that work waits for up to {@link Agent#MAX_SLEEP_NS}.
  */
 public final class AgentLoop {
+    /** {@link #run} is called once, and so stays interpreted for hours. Most cycles should not pass through it. */
+    private static final int CYCLES_PER_CALL = 8;
+
     private final IoWaitStrategy waiter;
     private final Idle idle;
     private final DutyCycleTracker cycles;
@@ -41,8 +44,13 @@ public final class AgentLoop {
     /** Runs the event loop on the calling thread until {@link #stop} is called. */
     public void run() {
         cycleEndNs = waiter.nanoTime();
-        // This method is called once, and so stays interpreted for the first 60,000 cycles.
         while (running) {
+            runCycles();
+        }
+    }
+
+    private void runCycles() {
+        for (int i = 0; i < CYCLES_PER_CALL && running; i++) {
             waitAndRunCycle();
         }
     }
