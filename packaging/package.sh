@@ -42,7 +42,7 @@ corosync=3.1.7
 version=$(sed -n 's/^gatun-engine-\(.*\)\.jar$/\1/p' "$image/lib/classpath")
 # For dpkg and rpm, 1.0.0~rc1 sorts before 1.0.0.
 package_version=${version//-/\~}
-# All files and dates get the modification time of the jars, which the AOT caches validate.
+# All files and dates get the modification time of the jars.
 SOURCE_DATE_EPOCH=$(stat -c %Y "$image/lib/gatun-engine-$version.jar")
 export SOURCE_DATE_EPOCH
 work=$(mktemp -d)
@@ -199,7 +199,7 @@ add_blob() {
 # The image has no base image. It takes the programs that Gatun runs, OpenSSL and their libraries from this host.
 build_oci() {
   local root=$work/oci layout=$work/layout file=$directory/gatun-$version-oci-$machine.tar user=10001
-  local programs=(/bin/{sh,bash,readlink,sleep,stty,uname} /usr/bin/dirname "/usr/lib/$machine-linux-gnu/libcrypto.so.3")
+  local programs=(/bin/{sh,bash,readlink,sleep,stty,uname} /usr/bin/{cksum,dirname,nproc} "/usr/lib/$machine-linux-gnu/libcrypto.so.3")
   local source=${GATUN_URL:+", \"org.opencontainers.image.source\": \"$GATUN_URL\""} libraries layer config manifest
   [ "$machine" = "$(uname -m)" ] || fail "the OCI image for $machine must be built on $machine"
   mkdir -p "$root"/{usr/{bin,sbin,lib,lib64,share/doc},etc/corosync,var/lib/dpkg/status.d,tmp} "$layout/blobs/sha256"

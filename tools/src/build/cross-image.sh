@@ -13,7 +13,7 @@ done
 
 rm -rf "$output"
 mkdir -p "$output"
-tar -C "$image" -c --exclude=./lib/runtime --exclude='*.aot' --exclude=./.key --exclude=./.built . | tar -C "$output" -x
+tar -C "$image" -c --exclude=./lib/runtime --exclude='*.aot' --exclude='*.cksum' --exclude='*.classes' --exclude=./.key --exclude=./.built . | tar -C "$output" -x
 "$(dirname "$0")/runtime.sh" "$jdk" "$target" "$output/lib/runtime"
 "$(dirname "$0")/rocksdb.sh" "$(dirname "$0")/../../target/dependency" "$output"
 chmod -R u+rwX,go+rX,go-w "$output"

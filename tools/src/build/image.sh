@@ -52,8 +52,8 @@ trap stop_training EXIT
 
 # Compile the programs that run only during the build.
 "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -encoding UTF-8 -cp "$build_classpath" -d "$work/classes" "$here"/java/org/gatun/tools/build/*.java
-"$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$work/classes" org.gatun.tools.build.StrippedJars "$new"/lib/*.jar
-# The caches validate the jars by their modification times, so package.sh gives this time to all files.
+"$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$build_classpath:$work/classes" org.gatun.tools.build.ImageJars "$new"/lib/*.jar
+# package.sh gives this time to all files.
 touch -d "@${SOURCE_DATE_EPOCH:-$(date +%s)}" "$new"/lib/*.jar
 train="org.gatun.tools.TrainingLauncher $work/classes org.gatun.tools.build"
 
@@ -63,7 +63,8 @@ tools() (
   shift
   home=$new
   . "$home/lib/launch.sh"
-  run_java gatun.aot -Xmx256m $train.Training "$@"
+  find_cache gatun.aot
+  run_java -Xmx256m $train.Training "$@"
 )
 
 # Starts node I of the ring, with JVM options and optionally a command other than gatund, and waits until it accepts clients.
@@ -88,12 +89,21 @@ start_node() {
   return 1
 }
 
-# Methods compiled in training are compiled at every start. Include the per-message path, but not methods that are hot only during startup.
-compile_hot='-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.gatun.*::*,0.03
-  -XX:CompileCommand=CompileThresholdScaling,java.util.ArrayDeque::*,0.03
-  -XX:Tier3InvocationThreshold=20000 -XX:Tier3MinInvocationThreshold=20000 -XX:Tier3CompileThreshold=40000 -XX:Tier3BackEdgeThreshold=600000'
+# Methods compiled in training are compiled at every start, by the same compilers. Include the per-message path, but not
+# methods that are hot only during startup: Gatun's methods reach C1 after 600 calls, and C2 after 1500 more. None of them
+# is inlined here, so that each has a complete profile and record. -Xbatch makes the result independent of this machine's speed.
+compile_hot='-Xbatch -XX:TieredStopAtLevel=4 -XX:Tier3InvokeNotifyFreqLog=7
+  -XX:CompileCommand=quiet -XX:CompileCommand=dontinline,org.gatun.*::*
+  -XX:CompileCommand=CompileThresholdScaling,org.gatun.*::*,0.03
+  -XX:CompileCommand=CompileThresholdScaling,java.util.ArrayDeque::*,0.03 -XX:CompileCommand=CompileThresholdScaling,com.lmax.*::*,0.03
+  -XX:Tier3InvocationThreshold=20000 -XX:Tier3MinInvocationThreshold=20000 -XX:Tier3CompileThreshold=40000 -XX:Tier3BackEdgeThreshold=600000
+  -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=50000 -XX:Tier4CompileThreshold=500000 -XX:Tier4BackEdgeThreshold=6000000'
+# C2 compiles the JDK only as a part of the message path, because engines would repeat its own compilations during startup.
+echo '[{match: ["org/gatun/*.*", "com/lmax/*.*"], c2: {Exclude: false}}, {match: "*.*", c2: {Exclude: true}}]' >"$work/directives"
+compile_hot+=" -XX:CompilerDirectivesFile=$work/directives"
 
-# Node 2 is the training engine. It is the representative at first, then node 1 is, which joins and leaves. Traffic is light, then heavy.
+# Node 2 is the training engine. It is the representative at first, then node 1 is, which joins and leaves. C2 ends a
+# method's profile, so the first steps are short, and light traffic comes before heavy.
 run_training() {
   rm -f "$work"/*.aot "$work/key"
   sed "s#org.gatun.engine.runtime.daemon.Gatund#$train.EngineTraining $((port + 2000))#" "$new/sbin/gatund" >"$new/sbin/training"
@@ -102,11 +112,11 @@ run_training() {
   tools "$work/gatun.aot" version , cfgtool -s , corosync-cfgtool -n , cfgtool -a 1 , cmapctl , corosync-cmapctl -g totem.token , \
     cmapctl -s training.key u32 1 , cmapctl -m stats , cpgtool , cpgtool -n , quorumtool -s , corosync-quorumtool -l , quorumtool -e 3 , \
     quorumtool --json , status , status --json , why , cfgtool -R , store get training key --timeout 50ms , \
-    corosync-blackbox , keygen -k "$work/key" , sam true , talk "-training-$port-3" , load || return
+    corosync-blackbox , keygen -k "$work/key" , sam true , talk 500 "-training-$port-3" || return
   start_node 1 '' || return
-  tools '' talk "-training-$port-3" , load || return
+  tools '' talk 4000 "-training-$port-3" , load || return
   kill "${nodes[1]}" && wait "${nodes[1]}"
-  tools '' talk "-training-$port-3" || return
+  tools '' talk 4000 "-training-$port-3" , load || return
   kill "${nodes[2]}" && wait "${nodes[2]}" && [ -s "$work/gatund.aot" ] && [ -s "$work/gatun.aot" ]
 }
 head -c 256 /dev/urandom >"$work/authkey"
@@ -123,6 +133,13 @@ for attempt in 1 2 3; do
 done
 rm "$new/sbin/training"
 mv "$work"/{gatund,gatun}.aot "$new/lib"
+for command in gatund gatun; do
+  (home=$new; . "$home/lib/launch.sh"; find_cache $command.aot; checksums >"$home/lib/$command.cksum")
+done
+# List the classes on which the recorded C2 compilations depend, for Precompiler. The JVM appends I to an interface.
+GATUN_JAVA_OPTIONS=-XX:+AOTPrintTrainingInfo "$new/sbin/gatund" -v | grep -E '^  C (org/gatun|com/lmax)/.*#[0-9]+L4 ' |
+  grep -oE 'dep:[a-z][^ [+]*' | sed -E 's/^dep://; s/([a-z])I$/\1/; y#/#.#' | grep -v '[.]Precompiled$' | sort -u >"$new/lib/gatund.classes" ||
+  { echo 'image: the AOT cache of the engine records no C2 compilation' >&2; exit 1; }
 "$new/lib/runtime/bin/java" -XX:TieredStopAtLevel=1 -cp "$build_classpath:$work/classes" org.gatun.tools.build.ManPages "$new/share/man"
 mkdir -p "$new/share/bash-completion/completions"
 GATUN_JAVA_OPTIONS= "$new/bin/gatun" completion >"$new/share/bash-completion/completions/gatun"

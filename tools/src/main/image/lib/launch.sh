@@ -1,4 +1,4 @@
-# Sourced by the commands of the image, which set $home. run_java CACHE 'OPTION…' CLASS ARGUMENT… execs the JVM.
+# Sourced by the commands of the image, which set $home and then call find_cache and run_java.
 # GATUN_JAVA_OPTIONS adds JVM options. $program is an alternative name for the JVM executable, used as the process name.
 program=java
 
@@ -25,21 +25,37 @@ if [ "$machine" != "$architecture" ] && ! "$home/lib/runtime/bin/java" -fullvers
   exit 1
 fi
 
-run_java() {
+# find_cache CACHE: sets $classpath, and $cache to the path of that AOT cache if it exists and is valid for those jars.
+find_cache() {
   cache=$home/lib/$1
-  options=$2
   lists=classpath
   [ "$1" != gatun.aot ] || lists='classpath classpath-tools'
-  shift 2
-  [ -e "$cache" ] || cache=
   # Keep the class path order used to create the AOT cache. Otherwise the JVM ignores the cache.
-  classpath=
+  classpath= jars=
   for list in $lists; do
     while read -r jar; do
-      classpath=$classpath${classpath:+:}$home/lib/$jar
+      classpath=$classpath${classpath:+:}$home/lib/$jar jars="$jars $jar"
     done <"$home/lib/$list"
   done
-  # A stale cache (the jars' modification times changed) only slows startup and is not an error.
+  # JDK 25 does not check the jars of an AOT cache, and would run the old classes of a jar that has been replaced.
+  # Further jars may follow those of the cache.
+  [ -e "$cache" ] && read -r recorded 2>/dev/null <"${cache%.aot}.cksum" && case $(checksums) in
+    "$recorded"*) return ;;
+  esac
+  cache=
+}
+
+# Prints the checksums of $jars on one line.
+checksums() {
+  echo $(cd "$home/lib" && command -p cksum $jars 2>/dev/null)
+}
+
+# run_java 'OPTION…' CLASS ARGUMENT…: execs the JVM. Call find_cache first.
+run_java() {
+  options=$1
+  shift
+  # Options may contain patterns, which are not file names.
+  set -f
   # Cached adapters are machine code for the build host's CPU, and the JVM does not check that: an older CPU gets SIGILL.
   exec "$home/lib/runtime/bin/$program" ${cache:+"-XX:AOTCache=$cache"} -Xlog:disable '-Xlog:all=error,aot*=off:stderr' \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \

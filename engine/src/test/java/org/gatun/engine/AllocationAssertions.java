@@ -8,7 +8,7 @@ import java.lang.management.ManagementFactory;
 
 /**
  * Assertions about what the calling thread allocates on the heap. They require {@link DaemonJvmExtension}, because the
- * escape analysis of C2 would hide allocations that the daemon makes.
+ * escape analysis of C2 would hide allocations that the daemon makes under C1.
  */
 public final class AllocationAssertions {
     private static final long WARM_UP_NS = 10_000_000_000L;

@@ -20,6 +20,8 @@ import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The image depends neither on the CPU of the build host nor on files left by earlier builds. */
 @Tag("interop")
@@ -37,6 +39,18 @@ class ImageTest {
         sed 's|^  exec \\("[^"]*"\\)|  exec qemu-x86_64 -cpu qemu64 \\1 -XX:AOTMode=on -XX:TieredStopAtLevel=1|' \\
           "$0/lib/launch.sh" >"$1/lib/launch.sh"
         grep -q qemu64 "$1/lib/launch.sh" && test -s "$1/lib/gatund.aot" && test -s "$1/lib/gatun.aot"
+        """;
+
+    /** Makes a view of image {@code $0} in directory {@code $1}, with a copy of the engine's jar that has a new time. */
+    private static final String COPY = """
+        rm -rf "$1/bin" "$1/sbin" "$1/lib"
+        cp -R "$0/bin" "$0/sbin" "$1" && mkdir "$1/lib" && ln -s "$0"/lib/* "$1/lib"
+        cp --remove-destination "$0"/lib/gatun-engine-*.jar "$1/lib"
+        """;
+
+    /** Changes the engine's jar in image {@code $0} with JDK {@code $1}, and gives it the time of the other jars. */
+    private static final String REPLACE_JAR = """
+        cd "$0/lib" && "$1/bin/jar" -uf gatun-engine-*.jar classpath && touch -r gatun-tools-*.jar gatun-engine-*.jar
         """;
 
     /** Builds an image as the user nobody, from a readable copy of the inputs in checkout {@code $0}, with JDK {@code $1}. */
@@ -96,6 +110,26 @@ class ImageTest {
                 .orThrow()
                 .output();
         assertTrue(cached.contains(" org.bouncycastle.math.ec.rfc7748.X25519Field app_loader"));
+    }
+
+    /** The JVM does not check the jars of its cache. A replaced jar may even keep its modification time. */
+    @ParameterizedTest
+    @CsvSource({"sbin/gatund, -v, engine.runtime.daemon.Gatund", "bin/gatun, version, tools.Main"})
+    void shouldUseTheCacheOnlyForUnchangedJars(final String command, final String argument, final String mainClass) {
+        final Path copy = CheckoutPaths.work("image-copy-" + mainClass);
+        final String loaded = "org.gatun." + mainClass + " source: ";
+        final String[] run = {
+            "env", "GATUN_JAVA_OPTIONS=-Xlog:class+load", copy.resolve(command).toString(), argument
+        };
+
+        CommandRunner.run("sh", "-ec", COPY, IMAGE.toString(), copy.toString()).orThrow();
+        assertTrue(CommandRunner.run(run).orThrow().output().contains(loaded + "shared objects file"));
+
+        CommandRunner.run("sh", "-ec", REPLACE_JAR, copy.toString(), System.getProperty("java.home"))
+                .orThrow();
+        final String output = CommandRunner.run(run).orThrow().output();
+        assertTrue(output.contains(loaded + "file:"));
+        assertEquals(command.endsWith("gatund"), output.contains("because a jar has changed"));
     }
 
     /** The SBOM and the copyright file would not cover them. */

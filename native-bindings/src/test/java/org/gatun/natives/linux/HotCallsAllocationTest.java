@@ -16,7 +16,7 @@ import org.gatun.natives.memory.SegmentView;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks what system calls allocate under the daemon's compiler, C1. The calls of the message path allocate nothing.
+ * Checks what system calls allocate under C1, which the daemon uses on small hosts. The calls of the message path allocate nothing.
  * The others allocate the object that the FFM linker creates for each call that captures errno, and nothing else.
  */
 class HotCallsAllocationTest {

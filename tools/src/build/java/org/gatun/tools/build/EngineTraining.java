@@ -14,6 +14,7 @@ import org.gatun.engine.runtime.daemon.Gatund;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.udp.SocketTransport;
+import org.gatun.natives.memory.Precompiled;
 
 /**
  * The engine's training run for the ahead-of-time cache, started by the build. The training ring uses knet, so this
@@ -27,7 +28,9 @@ public final class EngineTraining {
 
     private EngineTraining() {}
 
-    public static void main(final String[] args) {
+    public static void main(final String[] args) throws ClassNotFoundException {
+        // A compilation depends only on the classes that are initialized before it.
+        Class.forName(Precompiled.class.getName());
         final int port = Integer.parseInt(args[0]);
         final List<NodeEntry> members = List.of(node(1), node(2));
         final SocketTransport[] transports = new SocketTransport[members.size()];

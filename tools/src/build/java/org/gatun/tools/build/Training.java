@@ -17,20 +17,18 @@ import org.gatun.tools.cli.Tool;
  * which also warms up the engine's hot paths for its own cache.
  *
  * <p>The arguments are command lines separated by {@code ,}. Two commands are built in. {@code load} sends messages of
- * several sizes as fast as the engine accepts them. {@code talk SUFFIX} exchanges occasional pairs of messages with
+ * several sizes as fast as the engine accepts them. {@code talk COUNT SUFFIX} exchanges messages, one at a time, with
  * a client of the engine that has this IPC name suffix. The exit status is 0 if these two succeed.
  */
 public final class Training {
     private static final String GROUP = "training";
     private static final String LOAD = "load";
     private static final String TALK = "talk";
-    /**
-     * Number of pairs that {@link #TALK} sends. The next constant is the pause between them, long enough for the
-     * ring to hold the token.
-     */
-    private static final int PAIRS = 300;
+    /** The pause after every {@link #MESSAGES_PER_PAUSE} messages of {@link #TALK}, long enough for the ring to hold the token. */
+    private static final int IDLE_MS = 4;
 
-    private static final int IDLE_MS = 8;
+    private static final int MESSAGES_PER_PAUSE = 8;
+    private static final int TALK_BYTES = 64;
     /** Pairs of message size in bytes and message count. */
     private static final int[][] LOADS = {{64, 20_000}, {1400, 4000}, {65_536, 100}};
     /** Maximum number of in-flight messages. */
@@ -60,7 +58,7 @@ public final class Training {
         try {
             return switch (command.getFirst()) {
                 case LOAD -> load();
-                case TALK -> talk(command.getLast());
+                case TALK -> talk(Integer.parseInt(command.get(1)), command.getLast());
                 default -> {
                     // The exit status is ignored, because error paths are part of the training.
                     GatunCommand.execute(command.toArray(new String[0]));
@@ -83,7 +81,7 @@ public final class Training {
         return error;
     }
 
-    private static int talk(final String suffix) throws CsException {
+    private static int talk(final int count, final String suffix) throws CsException {
         final int[] received = new int[2];
         try (Cpg local = Cpg.open(Tool.endpoint(), (nodeId, pid, message, offset, length) -> received[0]++, false);
                 Cpg remote = Cpg.open(
@@ -91,16 +89,16 @@ public final class Training {
                         (nodeId, pid, message, offset, length) -> received[1]++,
                         false);
                 Arena arena = Arena.ofConfined()) {
-            final MemorySegment message = arena.allocate(Long.BYTES, Long.BYTES);
+            final MemorySegment message = arena.allocate(TALK_BYTES, Long.BYTES);
             CsError error = join(local);
             error = error == CsError.OK ? join(remote) : error;
             // A client that has not joined yet would miss the first request.
             for (int waited = 0; local.membership(GROUP).size() < 2 && waited < TIMEOUT_MS; waited += IDLE_MS) {
                 LockSupport.parkNanos(IDLE_MS * 1_000_000L);
             }
-            for (int sentCount = 0; sentCount < 2 * PAIRS && error == CsError.OK; ) {
+            for (int sentCount = 0; sentCount < count && error == CsError.OK; ) {
                 // A node that sends twice in a row makes the other skip its reserved number.
-                error = (sentCount % 4 < 2 ? local : remote).multicast(message, 0, Long.BYTES);
+                error = (sentCount % 4 < 2 ? local : remote).multicast(message, 0, TALK_BYTES);
                 if (error == CsError.TRY_AGAIN) {
                     error = CsError.OK;
                     continue;
@@ -111,7 +109,7 @@ public final class Training {
                             ? CsError.OK
                             : CsError.TIMEOUT;
                 }
-                if (sentCount % 2 == 0) {
+                if (sentCount % MESSAGES_PER_PAUSE == 0) {
                     LockSupport.parkNanos(IDLE_MS * 1_000_000L);
                 }
             }

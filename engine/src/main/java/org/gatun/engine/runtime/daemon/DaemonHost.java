@@ -46,6 +46,7 @@ final class DaemonHost implements EngineHost {
     public void initialize(final WorkerThread logWork, final Function<String, BlockingTaskExecutor> threads) {
         logs = new DaemonLogControl(logging, system.stateDirectory(), logWork, threads.apply("final-log-flush"));
         hangs.start();
+        Precompiler.start();
         if (systemd.invalidSocketName() != null) {
             LOG.warn(
                     "systemd notifications are disabled because NOTIFY_SOCKET is not a valid socket name: {}",

@@ -1,0 +1,60 @@
+package org.gatun.engine.runtime.daemon;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.gatun.engine.config.parser.FileErrorFormatter;
+import org.gatun.engine.log.Loggers;
+import org.gatun.natives.memory.Precompiled;
+import org.slf4j.Logger;
+
+/**
+ * Makes C2 compile the message path from the profiles in the AOT cache, which needs no traffic. The JVM does that once
+ * the classes on which those compilations depend are initialized; see {@link Precompiled}. The build lists them in a file,
+ * because an engine does not use them all: it may have no client yet, or another transport than the training run.
+ */
+final class Precompiler {
+    private static final Logger LOG = Loggers.get("MAIN");
+    /** The system property with the path of the list, which has one binary class name on each line. */
+    private static final String CLASS_LIST = "gatun.precompile";
+    /** The time before each of the two steps. It leaves the CPUs to the formation of the ring, and then to C1. */
+    private static final Duration DELAY = Duration.ofSeconds(5);
+
+    private Precompiler() {}
+
+    /** Starts a short-lived thread for the work, unless the launcher has named no list. */
+    static void start() {
+        final String list = System.getProperty(CLASS_LIST);
+        if (list != null) {
+            Thread.ofPlatform().name("precompiler").daemon().start(() -> run(Path.of(list)));
+        }
+    }
+
+    private static void run(final Path list) {
+        try {
+            // Read first, because the disk may hang later.
+            final Iterable<String> names = Files.readAllLines(list);
+            Thread.sleep(DELAY);
+            names.forEach(Precompiler::initialize);
+            // The JVM passes a method to C2 only if C1 has already compiled it.
+            Thread.sleep(DELAY);
+            initialize(Precompiled.class.getName());
+        } catch (final IOException e) {
+            LOG.info("The message path is optimized only under load: {}: {}", list, FileErrorFormatter.reason(e));
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void initialize(final String name) {
+        try {
+            Class.forName(name);
+        } catch (final ClassNotFoundException | LinkageError e) {
+            // For example, this host lacks OpenSSL. The methods that depend on the class keep their code from C1.
+            LOG.debug("Cannot initialize {} for compilation: {}", name, e.toString());
+        }
+        // On a shared CPU, SCHED_RR would let the whole list delay the ring.
+        Thread.yield();
+    }
+}
