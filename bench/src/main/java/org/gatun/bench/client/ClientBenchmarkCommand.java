@@ -31,14 +31,13 @@ import picocli.CommandLine.Parameters;
         description = "Measures with JMH the time from sending 64 bytes to their delivery to the sender, on a ring of "
                 + "one node, beside Aeron and JGroups. Busy-polling needs two idle CPUs. Does not need root.")
 public final class ClientBenchmarkCommand implements Callable<Integer> {
-    /** C2 compiles slowly while the engine and the client keep two CPUs busy. */
-    private static final int C2_WARMUP_FACTOR = 4;
+    /** The daemon starts C2 after ten seconds, and that compiles slowly while the engine and the client keep two CPUs busy. */
+    private static final int DAEMON_WARMUP_S = 16;
 
     private static final List<Row> ROWS = List.of(
             new Row("CpgBenchmark.busyPolling", LocalEngine.SPINNING_DAEMON),
-            new Row("CpgBenchmark.busyPolling", LocalEngine.SPINNING_DAEMON_C2),
-            new Row("CpgBenchmark.claimAndCommit", LocalEngine.SPINNING_DAEMON_C2),
-            new Row("GroupBenchmark.busyPolling", LocalEngine.SPINNING_DAEMON_C2),
+            new Row("CpgBenchmark.claimAndCommit", LocalEngine.SPINNING_DAEMON),
+            new Row("GroupBenchmark.busyPolling", LocalEngine.SPINNING_DAEMON),
             new Row("AeronBenchmark.busyPolling", null),
             new Row("CpgBenchmark.blocking", LocalEngine.DAEMON),
             new Row("CpgBenchmark.blocking", LocalEngine.COROSYNC),
@@ -47,7 +46,6 @@ public final class ClientBenchmarkCommand implements Callable<Integer> {
             new Row("JGroupsBenchmark.blocking", null),
             new Row("ReplicaBenchmark.submit", LocalEngine.DAEMON),
             new Row("CpgBenchmark.pipelined", LocalEngine.SPINNING_DAEMON),
-            new Row("CpgBenchmark.pipelined", LocalEngine.SPINNING_DAEMON_C2),
             new Row("CpgBenchmark.pipelined", LocalEngine.COROSYNC));
 
     /** A benchmark method and its engine, which is {@code null} for other products. */
@@ -72,7 +70,9 @@ public final class ClientBenchmarkCommand implements Callable<Integer> {
     @Option(names = "--seconds", description = "Duration of each measurement.")
     private int seconds = 2;
 
-    @Option(names = "--warmup", description = "Warm-up time in seconds, four times as long with C2.")
+    @Option(
+            names = "--warmup",
+            description = "Warm-up time in seconds; at least " + DAEMON_WARMUP_S + " with Gatun's daemon.")
     private int warmup = 3;
 
     @Option(
@@ -112,13 +112,14 @@ public final class ClientBenchmarkCommand implements Callable<Integer> {
     }
 
     private RunResult run(final Row row) throws RunnerException {
+        final boolean isDaemon = row.engine == LocalEngine.DAEMON || row.engine == LocalEngine.SPINNING_DAEMON;
         final ChainedOptionsBuilder options = new OptionsBuilder()
                 .include(Pattern.quote("." + row.benchmark) + "$")
                 .addProfiler(GCProfiler.class)
                 .shouldFailOnError(true)
                 .verbosity(VerboseMode.SILENT)
                 .forks(1)
-                .warmupIterations(row.engine == LocalEngine.SPINNING_DAEMON_C2 ? C2_WARMUP_FACTOR * warmup : warmup)
+                .warmupIterations(isDaemon ? Math.max(warmup, DAEMON_WARMUP_S) : warmup)
                 .warmupTime(TimeValue.seconds(1))
                 // The GC profiler counts the tear-down in the last iteration, so allocation is taken from the first.
                 .measurementIterations(2)

@@ -21,8 +21,6 @@ public enum LocalEngine {
     DAEMON,
     /** Gatun's daemon with {@code idle_strategy: spin}. */
     SPINNING_DAEMON,
-    /** The same with the C2 compiler, which the daemon does not use by default. */
-    SPINNING_DAEMON_C2,
     /** A Gatun engine in the benchmark's process. */
     EMBEDDED,
     /** C corosync, in a user namespace that gives it a private {@code /run}. */
@@ -66,11 +64,8 @@ public enum LocalEngine {
         final Path directory = Files.createTempDirectory("gatun-bench-");
         final String suffix = this == COROSYNC ? "" : "-bench-" + port;
         final Path file = Files.writeString(directory.resolve("corosync.conf"), configuration(directory, port, suffix));
-        final ProcessBuilder builder = new ProcessBuilder(command(file));
-        if (this == SPINNING_DAEMON_C2) {
-            builder.environment().merge("GATUN_JAVA_OPTIONS", " -XX:TieredStopAtLevel=4", String::concat);
-        }
-        final Process process = builder.redirectErrorStream(true)
+        final Process process = new ProcessBuilder(command(file))
+                .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile())
                 .start();
         // JMH skips the tear-down of a failed benchmark.

@@ -39,8 +39,7 @@ public final class MicrobenchmarkCommand implements Callable<Integer> {
                         "--sun-misc-unsafe-memory-access=allow",
                         "--enable-native-access=ALL-UNNAMED",
                         "-XX:+UseSerialGC",
-                        "-XX:+UseCompactObjectHeaders",
-                        "-XX:TieredStopAtLevel=1");
+                        "-XX:+UseCompactObjectHeaders");
         for (final String name : names) {
             options = options.include(name);
         }

@@ -25,8 +25,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures sealing and opening one frame for each value of {@code gatun.crypto_provider}: in knet's format with aes256
- * and sha256, and with the AES-256-GCM of session keys. It lives in this package to reach package-private classes. The
- * JVM runs with C1 only, like the daemon.
+ * and sha256, and with the AES-256-GCM of session keys. It lives in this package to reach package-private classes.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
