@@ -30,6 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CompilationTest {
     private static final int RESIDENT_KIB_MAX = 130 * 1024;
+    /** The code of the event loop is a tenth of this if C2 inlines nothing into it. */
+    private static final int INLINED_BYTES_MIN = 2000;
     /** One method from each layer of the message path. Those of the cpg service never run in these tests. */
     private static final List<String> MESSAGE_PATH = List.of(
             "AgentLoop.runCycles",
@@ -61,6 +63,8 @@ class CompilationTest {
             final EngineUnderTest engine = cluster.engine(1);
             awaitOptimized(engine, "FrameReceiver.onDatagram", cluster);
             assertTrue(engine.residentKib() < RESIDENT_KIB_MAX, () -> engine.residentKib() + " KiB");
+            final long loopBytes = codeBytes(engine, "AgentLoop.runCycles");
+            assertTrue(loopBytes > INLINED_BYTES_MIN, () -> "C2 has ignored the profiles: bytes=" + loopBytes);
 
             cluster.engine(2).kill();
             cluster.engine(2).start();
@@ -127,5 +131,12 @@ class CompilationTest {
         return methods.stream()
                 .filter(method -> optimized.stream().noneMatch(line -> line.contains("." + method + "(")))
                 .toList();
+    }
+
+    private static long codeBytes(final EngineUnderTest engine, final String method) {
+        final Matcher range = Pattern.compile(" 4 0 \\S*" + Pattern.quote(method) + "\\(.* 0x(\\w+) - 0x(\\w+)]")
+                .matcher(ProcessUsage.jcmd(engine.pid(), "Compiler.codelist"));
+        assertTrue(range.find(), method);
+        return Long.parseLong(range.group(2), 16) - Long.parseLong(range.group(1), 16);
     }
 }
