@@ -20,7 +20,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * {@link TempDir} fields are set, but no lifecycle methods run in that JVM.
  */
 public final class DaemonJvmExtension implements InvocationInterceptor {
-    /** The options of {@code gatund} that decide what a method allocates. */
+    /** The options of {@code gatund} on a small host that decide what a method allocates. */
     static final List<String> OPTIONS =
             List.of("-XX:TieredStopAtLevel=1", "-XX:+UseCompactObjectHeaders", "-XX:+UseSerialGC");
 

@@ -18,7 +18,7 @@ public final class ProcessUsage {
     /** The JVM option that {@link #mallocForCode} needs. */
     public static final String TRACK_NATIVE_MEMORY = "-XX:NativeMemoryTracking=summary";
 
-    private static final String TRANSIENT = "(C[12] CompilerThre|process reaper ?)\n";
+    private static final String TRANSIENT = "(C[12] CompilerThre|precompiler|process reaper ?)\n";
     private static final Pattern HISTOGRAM_SUM = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
     /** An element of malloc_info(3). */
     private static final Pattern MALLOC_TOTAL = Pattern.compile("type=\"(\\w+)\"[^>]* size=\"(\\d+)\"");
