@@ -2,7 +2,7 @@
  *
  *   udporder NODE ADDRESS...   runs the node with that id; the IPv4 addresses are those of the nodes 1, 2 and so on
  *
- * Sequence numbers are dealt round robin: of N nodes, node i owns i - 1, i - 1 + N and so on. A node sends a message to
+ * Sequence numbers are assigned round robin: of N nodes, node i owns i - 1, i - 1 + N and so on. A node sends a message to
  * all others with its next number. A node that receives a higher number than its own next one gives that up with a
  * SKIP. Every node delivers the frames in the order of their numbers.
  *

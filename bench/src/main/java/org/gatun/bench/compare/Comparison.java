@@ -230,6 +230,12 @@ abstract class Comparison implements Callable<Integer> {
         require(!contenders.contains(Contender.JGROUPS), "JGROUPS has no engine to measure");
     }
 
+    /** Rejects networks on which the minimal ordering would stall. */
+    final void requireNoLossForMinimal(final List<NetworkScenario> scenarios) {
+        final boolean hasLoss = scenarios.stream().anyMatch(row -> row.parameters().get(NetworkScenario.LOSS) > 0);
+        require(!hasLoss || !contenders.contains(Contender.MINIMAL), "MINIMAL cannot recover from loss");
+    }
+
     /** Kills all child processes if a run takes much longer than its loads, unless the result is cancelled. */
     static Future<?> watchdog(final String run, final double loadSeconds) {
         return CompletableFuture.runAsync(

@@ -73,6 +73,7 @@ public final class HopBenchmark extends Comparison {
     @Override
     String prepare() {
         requireEngines();
+        requireNoLossForMinimal(scenarios);
         require(
                 seconds >= 1 && warmup >= SETTLE_S && rates.stream().allMatch(rate -> rate >= 1 && rate <= 10_000),
                 "--seconds must be at least 1, --warmup at least " + SETTLE_S + ", and --rates between 1 and 10000");

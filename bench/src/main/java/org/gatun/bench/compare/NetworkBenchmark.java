@@ -82,10 +82,7 @@ public final class NetworkBenchmark extends Comparison {
     String prepare() {
         require(seconds > 0 && warmup >= 0 && messageRate > 0, "--seconds, --warmup or --message-rate is out of range");
         require(jgroupsWarmup >= 0, "--jgroups-warmup must not be negative");
-        require(
-                !contenders.contains(Contender.MINIMAL)
-                        || scenarios.stream().allMatch(row -> row.parameters().get(NetworkScenario.LOSS) == 0),
-                "MINIMAL cannot recover from loss");
+        requireNoLossForMinimal(scenarios);
         return "Poisson arrivals on all nodes, " + messageRate + " messages a second in total; " + seconds + " s after "
                 + warmup + " s of warm-up"
                 + (contenders.contains(Contender.JGROUPS) ? " (JGroups: " + jgroupsWarmup + " s more)" : "")
