@@ -31,23 +31,23 @@ find_cache() {
   lists=classpath
   [ "$1" != gatun.aot ] || lists='classpath classpath-tools'
   # Keep the class path order used to create the AOT cache. Otherwise the JVM ignores the cache.
-  classpath= jars=
+  classpath= gatun_jars=
   for list in $lists; do
     while read -r jar; do
-      classpath=$classpath${classpath:+:}$home/lib/$jar jars="$jars $jar"
+      classpath=$classpath${classpath:+:}$home/lib/$jar gatun_jars="$gatun_jars $jar"
     done <"$home/lib/$list"
   done
   # JDK 25 does not check the jars of an AOT cache, and would run the old classes of a jar that has been replaced.
   # Further jars may follow those of the cache.
-  [ -e "$cache" ] && read -r recorded 2>/dev/null <"${cache%.aot}.cksum" && case $(checksums) in
-    "$recorded"*) return ;;
+  [ -e "$cache" ] && read -r gatun_checksums 2>/dev/null <"${cache%.aot}.cksum" && case $(checksums) in
+    "$gatun_checksums"*) return ;;
   esac
   cache=
 }
 
-# Prints the checksums of $jars on one line.
+# Prints the checksums of $gatun_jars on one line.
 checksums() {
-  echo $(cd "$home/lib" && command -p cksum $jars 2>/dev/null)
+  echo $(cd "$home/lib" && command -p cksum $gatun_jars 2>/dev/null)
 }
 
 # run_java 'OPTION…' CLASS ARGUMENT…: execs the JVM. Call find_cache first.

@@ -129,7 +129,7 @@ class ImageTest {
                 .orThrow();
         final String output = CommandRunner.run(run).orThrow().output();
         assertTrue(output.contains(loaded + "file:"));
-        assertEquals(command.endsWith("gatund"), output.contains("because a jar has changed"));
+        assertEquals(command.endsWith("gatund"), output.contains("the jars do not match"));
     }
 
     /** The SBOM and the copyright file would not cover them. */

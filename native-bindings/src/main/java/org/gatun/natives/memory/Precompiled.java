@@ -2,7 +2,7 @@ package org.gatun.natives.memory;
 
 /**
  * Lets the daemon choose when C2 compiles the message path. The build of the image adds this interface to all classes of
- * the engine ({@code ImageJars}), so no source file implements it.
+ * the engine, the IPC and the bindings ({@code ImageJars}), so no source file implements it.
  *
  * <p>The AOT cache records the classes that each compilation of the training run has examined. The JVM repeats a
  * compilation as soon as all of those are initialized, whether or not the method has ever run. C2 examines the

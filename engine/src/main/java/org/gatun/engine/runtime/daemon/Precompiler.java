@@ -18,15 +18,18 @@ final class Precompiler {
     private static final Logger LOG = Loggers.get("MAIN");
     /** The system property with the path of the list, which has one binary class name on each line. */
     private static final String CLASS_LIST = "gatun.precompile";
-    /** The time before each of the two steps. It leaves the CPUs to the formation of the ring, and then to C1. */
+    /** The wait for the formation of the ring, and again for C1, which compiles the methods of the listed classes. */
     private static final Duration DELAY = Duration.ofSeconds(5);
 
     private Precompiler() {}
 
-    /** Starts a short-lived thread for the work, unless the launcher has named no list. */
+    /** Starts a short-lived thread for the work, unless the JVM has no AOT cache. */
     static void start() {
         final String list = System.getProperty(CLASS_LIST);
-        if (list != null) {
+        // The JVM's description ends with "sharing" if it has mapped a cache.
+        if (list == null || !System.getProperty("java.vm.info").contains("sharing")) {
+            LOG.info("The engine is slower because its AOT cache is missing, or does not match its jars or JVM options");
+        } else {
             Thread.ofPlatform().name("precompiler").daemon().start(() -> run(Path.of(list)));
         }
     }
@@ -41,7 +44,7 @@ final class Precompiler {
             Thread.sleep(DELAY);
             initialize(Precompiled.class.getName());
         } catch (final IOException e) {
-            LOG.info("The message path is optimized only under load: {}: {}", list, FileErrorFormatter.reason(e));
+            LOG.info("Cannot precompile the message path: {}: {}", list, FileErrorFormatter.reason(e));
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }
