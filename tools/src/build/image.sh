@@ -114,9 +114,9 @@ run_training() {
     quorumtool --json , status , status --json , why , cfgtool -R , store get training key --timeout 50ms , \
     corosync-blackbox , keygen -k "$work/key" , sam true , talk 500 "-training-$port-3" || return
   start_node 1 '' || return
-  tools '' talk 4000 "-training-$port-3" , load || return
+  tools '' talk 4000 "-training-$port-3" , load "-training-$port-3" || return
   kill "${nodes[1]}" && wait "${nodes[1]}"
-  tools '' talk 4000 "-training-$port-3" , load || return
+  tools '' talk 4000 "-training-$port-3" , load "-training-$port-3" || return
   kill "${nodes[2]}" && wait "${nodes[2]}" && [ -s "$work/gatund.aot" ] && [ -s "$work/gatun.aot" ]
 }
 head -c 256 /dev/urandom >"$work/authkey"

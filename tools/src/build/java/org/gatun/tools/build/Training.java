@@ -16,25 +16,25 @@ import org.gatun.tools.cli.Tool;
  * The training run for the ahead-of-time cache of the {@code gatun} command. It runs several commands in one process,
  * which also warms up the engine's hot paths for its own cache.
  *
- * <p>The arguments are command lines separated by {@code ,}. Two commands are built in. {@code load} sends messages of
- * several sizes as fast as the engine accepts them. {@code talk COUNT SUFFIX} exchanges messages, one at a time, with
- * a client of the engine that has this IPC name suffix. The exit status is 0 if these two succeed.
+ * <p>The arguments are command lines separated by {@code ,}. Two commands are built in, which exchange messages with a
+ * client of the engine that has the IPC name suffix SUFFIX. {@code talk COUNT SUFFIX} sends them one at a time, and
+ * {@code load SUFFIX} in several sizes, as fast as the engines accept them. The exit status is 0 if these two succeed.
  */
 public final class Training {
     private static final String GROUP = "training";
     private static final String LOAD = "load";
     private static final String TALK = "talk";
-    /** The pause after every {@link #MESSAGES_PER_PAUSE} messages of {@link #TALK}, long enough for the ring to hold the token. */
+    /** The pause after every {@link #BURSTS_PER_PAUSE} bursts, long enough for the ring to hold the token. */
     private static final int IDLE_MS = 4;
 
-    private static final int MESSAGES_PER_PAUSE = 8;
-    private static final int TALK_BYTES = 64;
-    /** Pairs of message size in bytes and message count. */
-    private static final int[][] LOADS = {{64, 20_000}, {1400, 4000}, {65_536, 100}};
-    /** Maximum number of in-flight messages. */
-    private static final int WINDOW = 16;
+    private static final int BURSTS_PER_PAUSE = 8;
+    private static final List<Traffic> LOADS =
+            List.of(new Traffic(64, 20_000, 100), new Traffic(1400, 8000, 100), new Traffic(200_000, 800, 4));
 
     private static final int TIMEOUT_MS = 10_000;
+
+    /** A number of messages of one size, which are sent in bursts. Each burst is delivered before the next. */
+    private record Traffic(int bytes, int count, int burst) {}
 
     private Training() {}
 
@@ -57,8 +57,8 @@ public final class Training {
     private static int run(final List<String> command) {
         try {
             return switch (command.getFirst()) {
-                case LOAD -> load();
-                case TALK -> talk(Integer.parseInt(command.get(1)), command.getLast());
+                case LOAD -> exchange(LOADS, command.getLast());
+                case TALK -> exchange(List.of(new Traffic(64, Integer.parseInt(command.get(1)), 1)), command.getLast());
                 default -> {
                     // The exit status is ignored, because error paths are part of the training.
                     GatunCommand.execute(command.toArray(new String[0]));
@@ -81,7 +81,7 @@ public final class Training {
         return error;
     }
 
-    private static int talk(final int count, final String suffix) throws CsException {
+    private static int exchange(final List<Traffic> phases, final String suffix) throws CsException {
         final int[] received = new int[2];
         try (Cpg local = Cpg.open(Tool.endpoint(), (nodeId, pid, message, offset, length) -> received[0]++, false);
                 Cpg remote = Cpg.open(
@@ -89,55 +89,41 @@ public final class Training {
                         (nodeId, pid, message, offset, length) -> received[1]++,
                         false);
                 Arena arena = Arena.ofConfined()) {
-            final MemorySegment message = arena.allocate(TALK_BYTES, Long.BYTES);
             CsError error = join(local);
             error = error == CsError.OK ? join(remote) : error;
             // A client that has not joined yet would miss the first request.
             for (int waited = 0; local.membership(GROUP).size() < 2 && waited < TIMEOUT_MS; waited += IDLE_MS) {
                 LockSupport.parkNanos(IDLE_MS * 1_000_000L);
             }
-            for (int sentCount = 0; sentCount < count && error == CsError.OK; ) {
-                // A node that sends twice in a row makes the other skip its reserved number.
-                error = (sentCount % 4 < 2 ? local : remote).multicast(message, 0, TALK_BYTES);
-                if (error == CsError.TRY_AGAIN) {
-                    error = CsError.OK;
-                    continue;
-                }
-                sentCount++;
-                while (error == CsError.OK && (received[0] < sentCount || received[1] < sentCount)) {
-                    error = (received[0] < sentCount ? local : remote).dispatch(1, TIMEOUT_MS) > 0
-                            ? CsError.OK
-                            : CsError.TIMEOUT;
-                }
-                if (sentCount % MESSAGES_PER_PAUSE == 0) {
-                    LockSupport.parkNanos(IDLE_MS * 1_000_000L);
+            int sent = 0;
+            for (final Traffic traffic : phases) {
+                final MemorySegment message = arena.allocate(traffic.bytes(), Long.BYTES);
+                for (int i = 0; i < traffic.count() / traffic.burst() && error == CsError.OK; i++) {
+                    // A node that sends twice in a row makes the other skip its reserved number.
+                    error = send(i % 4 < 2 ? local : remote, message, traffic.burst());
+                    sent += traffic.burst();
+                    while (error == CsError.OK && Math.min(received[0], received[1]) < sent) {
+                        final Cpg reader = received[0] < sent ? local : remote;
+                        error = reader.dispatch(traffic.burst(), TIMEOUT_MS) > 0 ? CsError.OK : CsError.TIMEOUT;
+                    }
+                    if (i % BURSTS_PER_PAUSE == 0) {
+                        LockSupport.parkNanos(IDLE_MS * 1_000_000L);
+                    }
                 }
             }
             return error == CsError.OK ? 0 : 1;
         }
     }
 
-    private static int load() throws CsException {
-        final int[] delivered = new int[1];
-        try (Cpg cpg = Cpg.open(Tool.endpoint(), (nodeId, pid, message, offset, length) -> delivered[0]++, false);
-                Arena arena = Arena.ofConfined()) {
-            CsError error = join(cpg);
-            for (final int[] size : LOADS) {
-                final MemorySegment message = arena.allocate(size[0], 8);
-                final int end = delivered[0] + size[1];
-                for (int sent = delivered[0]; sent < end && error == CsError.OK; ) {
-                    error = cpg.multicast(message, 0, size[0]);
-                    if (error == CsError.OK) {
-                        sent++;
-                    } else if (error == CsError.TRY_AGAIN) {
-                        error = CsError.OK;
-                    }
-                    while (error == CsError.OK && sent - delivered[0] >= (sent < end ? WINDOW : 1)) {
-                        error = cpg.dispatch(WINDOW, TIMEOUT_MS) > 0 ? CsError.OK : CsError.TIMEOUT;
-                    }
-                }
+    private static CsError send(final Cpg cpg, final MemorySegment message, final int count) throws CsException {
+        for (int sent = 0; sent < count; ) {
+            final CsError error = cpg.multicast(message, 0, (int) message.byteSize());
+            if (error == CsError.OK) {
+                sent++;
+            } else if (error != CsError.TRY_AGAIN) {
+                return error;
             }
-            return error == CsError.OK ? 0 : 1;
         }
+        return CsError.OK;
     }
 }
