@@ -3,6 +3,8 @@ package org.gatun.test.environment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -80,6 +82,47 @@ class CompilationTest {
                 Cluster.bridged(new EngineMix("GC"), ClusterSettings.DEFAULT).start()) {
             awaitOptimized(cluster.engine(1), "SocketTransport.flush", cluster);
         }
+    }
+
+    /** The ring waits for a compiler that holds a lock of the JVM, so a starved compiler could get the node evicted. */
+    @Test
+    @Tag("latency")
+    void shouldCompileWhileARealTimeProcessOccupiesTheCpu() throws IOException {
+        try (Cluster cluster = Cluster.bridged(new EngineMix("G"), ClusterSettings.DEFAULT.withRealTime(true))
+                .start()) {
+            final EngineUnderTest engine = cluster.engine(1);
+            final String pid = Long.toString(engine.pid());
+            CommandRunner.run("taskset", "-apc", "1", pid).orThrow();
+            final Process neighbour = new ProcessBuilder(
+                            "timeout",
+                            "90",
+                            "taskset",
+                            "-c",
+                            "1",
+                            "chrt",
+                            "-f",
+                            "50",
+                            "sh",
+                            "-c",
+                            "while :; do :; done")
+                    .start();
+            try {
+                // The kernel leaves ordinary threads at most a twentieth of that CPU, which would take C2 a minute.
+                Await.until("the boost", Duration.ofSeconds(20), () -> c2Policy(pid, "RR"), cluster::diagnosis);
+                awaitOptimized(engine, "SocketTransport.flush", cluster);
+                Await.until("the end of the boost", () -> c2Policy(pid, "TS"), cluster::diagnosis);
+            } finally {
+                neighbour.destroy();
+            }
+        }
+    }
+
+    /** Returns the engine's threads unless C2 has the scheduling policy that ps(1) abbreviates as given. */
+    private static Optional<String> c2Policy(final String pid, final String expected) {
+        return Optional.of(CommandRunner.run("ps", "-L", "-o", "cls=,comm=", "-p", pid)
+                        .orThrow()
+                        .output())
+                .filter(threads -> !threads.contains(expected + " C2 Compiler"));
     }
 
     @ParameterizedTest

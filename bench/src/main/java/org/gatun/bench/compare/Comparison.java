@@ -232,7 +232,8 @@ abstract class Comparison implements Callable<Integer> {
 
     /** Rejects networks on which the minimal ordering would stall. */
     final void requireNoLossForMinimal(final List<NetworkScenario> scenarios) {
-        final boolean hasLoss = scenarios.stream().anyMatch(row -> row.parameters().get(NetworkScenario.LOSS) > 0);
+        final boolean hasLoss =
+                scenarios.stream().anyMatch(row -> row.parameters().get(NetworkScenario.LOSS) > 0);
         require(!hasLoss || !contenders.contains(Contender.MINIMAL), "MINIMAL cannot recover from loss");
     }
 

@@ -8,10 +8,14 @@ import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 import org.gatun.natives.memory.SegmentView;
 
-/** Converts times to the formats of libc. Thread-safe. */
+/** Reads CPU clocks, and converts times to the formats of libc. Thread-safe. */
 public final class Clock {
     private static final long NANOS = 1_000_000_000L;
 
+    /** The low bits of a thread's CPU clock id: CPUCLOCK_PERTHREAD_MASK and CPUCLOCK_SCHED of Linux's posix-timers_types.h. */
+    private static final int THREAD_CPU_CLOCK = 6;
+
+    private static final CFunction CLOCK_GETTIME = Libc.function("clock_gettime");
     private static final CFunction CTIME_R = Libc.function("ctime_r");
     /** The buffer size that POSIX requires for {@code ctime_r}, in bytes. */
     private static final int CTIME_SIZE = 26;
@@ -22,6 +26,21 @@ public final class Clock {
     public static void setTimespec(final SegmentView timespec, final long nanos) {
         timespec.putLong(LinuxAbi.TIMESPEC_TV_SEC, nanos / NANOS);
         timespec.putLong(LinuxAbi.TIMESPEC_TV_NSEC, nanos % NANOS);
+    }
+
+    /**
+     * Returns the CPU time of a thread of this process in nanoseconds, or -errno (EINVAL if there is no such thread).
+     *
+     * @param tid a kernel thread id
+     * @param timespec a 16-byte scratch buffer
+     */
+    public static long threadCpuNs(final int tid, final SegmentView timespec) {
+        final long address = timespec.address(0, LinuxAbi.SIZEOF_TIMESPEC);
+        final int result =
+                Libc.result((int) CLOCK_GETTIME.callRepeatable(~tid << 3 | THREAD_CPU_CLOCK, address, 0, 0), timespec);
+        return result < 0
+                ? result
+                : timespec.getLong(LinuxAbi.TIMESPEC_TV_SEC) * NANOS + timespec.getLong(LinuxAbi.TIMESPEC_TV_NSEC);
     }
 
     /**

@@ -28,7 +28,8 @@ final class Precompiler {
         final String list = System.getProperty(CLASS_LIST);
         // The JVM's description ends with "sharing" if it has mapped a cache.
         if (list == null || !System.getProperty("java.vm.info").contains("sharing")) {
-            LOG.info("The engine is slower because its AOT cache is missing, or does not match its jars or JVM options");
+            LOG.info(
+                    "The engine is slower because its AOT cache is missing, or does not match its jars or JVM options");
         } else {
             Thread.ofPlatform().name("precompiler").daemon().start(() -> run(Path.of(list)));
         }

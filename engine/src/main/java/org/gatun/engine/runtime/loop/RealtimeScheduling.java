@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,7 +27,7 @@ import org.slf4j.Logger;
 public final class RealtimeScheduling {
     private static final Logger LOG = Loggers.get("MAIN");
     private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
-    private static final Path THREADS = Path.of("/proc/self/task");
+    static final Path THREADS = Path.of("/proc/self/task");
     /** Matches a private, readable file mapping in {@code /proc/self/maps}, capturing its address range and path. */
     private static final Pattern MAPPED_FILE =
             Pattern.compile("(\\p{XDigit}+)-(\\p{XDigit}+) r..p \\S+ \\S+ \\S+ +(/.*)");
@@ -80,7 +82,8 @@ public final class RealtimeScheduling {
      *
      * <p>No thread may have a lower priority than the ring's: at a safepoint the ring waits for the JVM's own threads, and
      * for every thread that runs Java code. Only the compiler threads get the highest nice priority instead of a real-time
-     * one, because they work for seconds without a pause and would starve the clients.
+     * one, because they work for seconds without a pause and would starve the clients. {@link CompilerBooster} raises
+     * their priority if they are starved themselves.
      */
     public static void apply(final SystemSettings settings) {
         if (settings.moveToRootCgroup().equals("yes")) {
@@ -100,15 +103,18 @@ public final class RealtimeScheduling {
                         Errno.describe("sched_setscheduler", result));
                 setNice(NICE_MAX);
             } else {
+                final List<Integer> compilers = new ArrayList<>();
                 forEachThread(tid -> {
                     // The kernel keeps the first 15 bytes of a name. A thread that has exited has none.
                     final String name = TextFiles.readOrEmpty(THREADS.resolve(tid + "/comm"));
                     if (name.contains("CompilerThre")) {
                         ProcessSyscalls.setpriority(LinuxAbi.PRIO_PROCESS, tid, NICE_MAX);
+                        compilers.add(tid);
                     } else {
                         ProcessSyscalls.schedSetscheduler(tid, LinuxAbi.SCHED_RR, priority);
                     }
                 });
+                CompilerBooster.start(compilers, priority - 1);
             }
         } else if (settings.priority() != null) {
             setNice(
