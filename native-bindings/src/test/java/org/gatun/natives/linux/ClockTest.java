@@ -2,9 +2,13 @@ package org.gatun.natives.linux;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -33,5 +37,19 @@ class ClockTest {
                         .format(time.atZone(ZoneId.systemDefault())),
                 Clock.ctime(time.getEpochSecond()));
         assertThrows(IllegalArgumentException.class, () -> Clock.ctime(Long.MAX_VALUE));
+    }
+
+    @Test
+    void shouldReadTheCpuTimeOfAThread() throws IOException {
+        final int tid = Integer.parseInt(Files.readSymbolicLink(Path.of("/proc/thread-self"))
+                .getFileName()
+                .toString());
+        final SegmentView timespec = new SegmentView(Arena.ofAuto().allocate(LinuxAbi.SIZEOF_TIMESPEC, Long.BYTES));
+        final long startNs = System.nanoTime();
+        final long firstNs = Clock.threadCpuNs(tid, timespec);
+        final long usedNs = Clock.threadCpuNs(tid, timespec) - firstNs;
+        assertTrue(firstNs > 0 && usedNs > 0 && usedNs <= System.nanoTime() - startNs, firstNs + " " + usedNs);
+        // Process 1 is not a thread of this one.
+        assertEquals(-LinuxAbi.EINVAL, Clock.threadCpuNs(1, timespec));
     }
 }
