@@ -92,7 +92,8 @@ start_node() {
 # Methods compiled in training are compiled at every start, by the same compilers. Include the per-message path, but not
 # methods that are hot only during startup: Gatun's methods reach C1 after 600 calls, and C2 after 1500 more. None of them
 # is inlined here, so that each has a complete profile and record. -Xbatch makes the result independent of this machine's speed.
-compile_hot='-Xbatch -XX:TieredStopAtLevel=4 -XX:Tier3InvokeNotifyFreqLog=7
+compile_hot='-Xbatch -XX:TieredStopAtLevel=4
+  -XX:Tier0InvokeNotifyFreqLog=13 -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier3InvokeNotifyFreqLog=7
   -XX:CompileCommand=quiet -XX:CompileCommand=dontinline,org.gatun.*::*
   -XX:CompileCommand=CompileThresholdScaling,org.gatun.*::*,0.03
   -XX:CompileCommand=CompileThresholdScaling,java.util.ArrayDeque::*,0.03 -XX:CompileCommand=CompileThresholdScaling,com.lmax.*::*,0.03
