@@ -3,6 +3,7 @@ package org.gatun.engine.config;
 import static org.gatun.engine.config.parser.ConfigurationException.EXIT_CONFIGURATION;
 
 import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,6 +38,8 @@ import org.gatun.engine.config.parser.ConfigurationException;
  * settings in the same order as corosync.
  */
 public final class TotemConfigReader {
+    private static final int IPV6_UDP_HEADERS = 48;
+
     /** The smallest frame size in bytes that leaves space for data. C corosync has no such limit and fails later. */
     private static final int NET_MTU_MIN = 200;
     /** The largest frame size in bytes. */
@@ -177,7 +180,7 @@ public final class TotemConfigReader {
                 tunables,
                 new TotemParameters(
                         local.nodeId(),
-                        netMtu(transport) - TotemParameters.TWO_MCAST_HEADERS,
+                        netMtu(transport, links.getFirst()) - TotemParameters.TWO_MCAST_HEADERS,
                         tunables,
                         nodes.stream().collect(Collectors.toMap(NodeEntry::nodeId, NodeEntry::quorumVotes, Math::max)),
                         QuorumSettings.of(keys).tieBreaker()),
@@ -264,14 +267,19 @@ public final class TotemConfigReader {
                         "nodelist", "this node, " + Integer.toUnsignedString(self) + ", is missing" + advice));
     }
 
-    private int netMtu(final TransportKind transport) throws ConfigurationException {
+    /** Returns the maximum length of a frame, also of one that a recovery has encapsulated. */
+    private int netMtu(final TransportKind transport, final LinkSettings link) throws ConfigurationException {
         final long configured = file.keys().getU32("totem.netmtu", 0);
         if (configured != 0 && (configured < NET_MTU_MIN || configured > NET_MTU_MAX)) {
             throw file.invalid(
                     "totem.netmtu",
                     "must be in the range " + NET_MTU_MIN + ".." + NET_MTU_MAX + " bytes, but is " + configured);
         }
-        return configured == 0 ? transport.defaultMtu() : (int) configured;
+        final int mtu = configured == 0 ? transport.defaultMtu() : (int) configured;
+        // Over IPv4, the headers fit into the space that is reserved for the encapsulation.
+        final boolean needsSpaceForHeaders =
+                transport != TransportKind.KNET && link.bindAddress() instanceof Inet6Address;
+        return needsSpaceForHeaders ? Math.max(NET_MTU_MIN, mtu - IPV6_UDP_HEADERS) : mtu;
     }
 
     private void checkNodes(final List<NodeEntry> nodes, final List<Integer> links) throws ConfigurationException {

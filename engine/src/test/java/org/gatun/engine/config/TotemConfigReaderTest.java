@@ -141,6 +141,16 @@ class TotemConfigReaderTest {
         assertEquals(65446, read("", LOCAL).parameters().netMtu());
     }
 
+    /** Many firewalls drop the fragments of IPv6. A frame of a recovery has two multicast headers. */
+    @ParameterizedTest
+    @CsvSource({"transport: udpu, 1500", "transport: udp/cluster_name: c, 1500", "transport: udpu/netmtu: 1280, 1280"})
+    void shouldFitAFullFrameIntoOneIpv6Packet(final String totem, final int mtu) throws ConfigurationException {
+        final int payload = read(totem + "/ip_version: ipv6", nodes("nodeid: 1/ring0_addr: ::1"))
+                .parameters()
+                .netMtu();
+        assertEquals(mtu, 40 + 8 + TotemParameters.TWO_MCAST_HEADERS + payload);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"x", "", "-1", "99999999999"})
     void shouldIgnoreSectionsThatLookLikeNodesWithoutNumber(final String number) throws ConfigurationException {

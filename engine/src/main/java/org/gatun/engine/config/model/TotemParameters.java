@@ -10,7 +10,7 @@ import org.gatun.engine.config.cmap.TotemNumericOption;
  *
  * @param token the token loss timeout, including the token coefficient
  * @param tokenWarning the percentage of the token timeout after which a warning is logged, or 0 for none
- * @param netMtu the frame size minus two multicast headers (1410 for a netmtu of 1500)
+ * @param netMtu the frame size minus two multicast headers (1410 for a netmtu of 1500, and 1362 over IPv6)
  * @param sendJoin the upper bound of the random delay before a join, or 0 for none
  * @param heartbeatFailuresAllowed the tolerated heartbeat failures, or 0 to disable the heartbeat
  * @param isWindowSizeSet whether {@code window_size} is configured. If not, it ends the reservations only for a busy sender
