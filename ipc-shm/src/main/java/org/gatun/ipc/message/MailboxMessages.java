@@ -67,6 +67,11 @@ public final class MailboxMessages {
         return FIRST_PID | (int) (incarnation >>> Integer.SIZE) & FIRST_PID - 1;
     }
 
+    /** Returns whether a group member with this pid and incarnation is a mailbox. */
+    public static boolean isMailbox(final int pid, final long incarnation) {
+        return incarnation != 0 && pid == pid(incarnation);
+    }
+
     /** Returns whether a group member's pid is that of a mailbox, and so identifies no process. */
     public static boolean isMailboxPid(final int pid) {
         return pid >= FIRST_PID;

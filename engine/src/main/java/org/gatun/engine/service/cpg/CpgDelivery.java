@@ -47,36 +47,43 @@ final class CpgDelivery {
     }
 
     void onJoin(final MessageReader message, final int nodeId) {
-        if (!GroupTable.isValidName(message, CpgExecMessages.GROUP)) {
-            return;
+        if (GroupTable.isValidName(message, CpgExecMessages.GROUP)) {
+            join(new CpgGroupMember(
+                    nodeId,
+                    message.getInt(CpgExecMessages.PID),
+                    CpgExecMessages.incarnation(message, CpgExecMessages.JOIN_LENGTH, 1, 0),
+                    groups.intern(message, CpgExecMessages.GROUP)));
         }
-        final int pid = message.getInt(CpgExecMessages.PID);
-        final CpgGroup group = groups.intern(message, CpgExecMessages.GROUP);
-        if (group.find(nodeId, pid) == null) {
-            final CpgConnection connection = nodeId == context.localNodeId() ? group.connectionOf(pid) : null;
+    }
+
+    void join(final CpgGroupMember process) {
+        final CpgGroup group = process.group();
+        if (group.find(process.nodeId(), process.pid()) == null) {
+            final CpgConnection connection =
+                    process.nodeId() == context.localNodeId() ? group.connectionOf(process.pid()) : null;
             if (connection != null && connection.state == CpgConnection.State.JOIN_STARTED) {
                 connection.state = CpgConnection.State.JOIN_COMPLETED;
                 if (connection.isMailbox) {
                     notifier.introduceMembers(connection);
                 }
             }
-            final long incarnation = CpgExecMessages.incarnation(message, CpgExecMessages.JOIN_LENGTH, 1, 0);
-            final CpgGroupMember process = new CpgGroupMember(nodeId, pid, incarnation, group);
             groups.add(process);
             notifier.joined(group, List.of(process), CpgMessages.REASON_JOIN);
         }
     }
 
-    /** Handles a leave message. Clients are not notified if the process was never reported as a member. */
     void onLeave(final MessageReader message, final int nodeId) {
         final CpgGroup group = groups.find(message, CpgExecMessages.GROUP);
-        if (group == null) {
-            return;
+        if (group != null) {
+            leave(group, nodeId, message.getInt(CpgExecMessages.PID), message.getInt(CpgExecMessages.REASON));
         }
-        final int pid = message.getInt(CpgExecMessages.PID);
+    }
+
+    /** Removes a process from its group. Clients are not notified if it was never reported as a member. */
+    void leave(final CpgGroup group, final int nodeId, final int pid, final int reason) {
         final CpgGroupMember process = group.find(nodeId, pid);
         if (process != null) {
-            notifier.left(group, List.of(process), message.getInt(CpgExecMessages.REASON));
+            notifier.left(group, List.of(process), reason);
             groups.remove(process);
         }
         final CpgConnection connection = nodeId == context.localNodeId() ? group.connectionOf(pid) : null;

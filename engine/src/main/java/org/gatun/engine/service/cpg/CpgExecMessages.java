@@ -33,7 +33,8 @@ import org.gatun.ipc.message.CpgMessages;
  * Source: corosync exec/cpg.c, 3.1.7.
  *
  * <p>If a process of a JOIN or JOIN_LIST has an incarnation, Gatun appends a u64 for each process: its incarnation, or 0.
- * These bytes follow the size that the header declares, so C corosync neither reads nor sends them.
+ * These bytes follow the size that the header declares, so C corosync neither reads nor sends them. So do the entries
+ * of mailboxes, which are last in a JOIN_LIST. {@link CpgMailboxes} has their other messages.
  */
 final class CpgExecMessages {
     static final int JOIN = 0;

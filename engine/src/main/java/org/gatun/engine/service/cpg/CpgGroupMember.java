@@ -3,6 +3,7 @@ package org.gatun.engine.service.cpg;
 import java.util.List;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.MailboxMessages;
 
 /**
  * A process on any node that has joined a cpg group.
@@ -29,6 +30,15 @@ record CpgGroupMember(int nodeId, int pid, long incarnation, CpgGroup group) {
         for (int i = 0; i < all.size(); i++) {
             writer.putLong(field + (long) i * Long.BYTES, all.get(i).incarnation);
         }
+    }
+
+    /** Returns the processes that are no mailboxes. C nodes know only of these, so ordinary clients see no others. */
+    static List<CpgGroupMember> ordinary(final List<CpgGroupMember> all) {
+        return all.stream().filter(process -> !process.isMailbox()).toList();
+    }
+
+    boolean isMailbox() {
+        return MailboxMessages.isMailbox(pid, incarnation);
     }
 
     boolean is(final int otherNodeId, final int otherPid) {

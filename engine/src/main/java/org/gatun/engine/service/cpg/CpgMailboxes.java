@@ -8,42 +8,66 @@ import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.MailboxMessages;
+import org.gatun.ipc.message.RequestHeader;
 
 /**
- * Forwards the messages of mailboxes. One for a local mailbox goes straight to its connection. Any other follows the declared
- * end of an empty MULTICAST (see {@link CpgExecMessages}), where C corosync does not read it.
+ * Encodes what other nodes must know about mailboxes, and forwards their messages. One for a local mailbox goes straight to its
+ * connection. Everything else follows the declared end of an empty JOIN_LIST (see {@link CpgExecMessages}), which C corosync
+ * ignores. It must not learn of a mailbox, because it crashes if more than 128 members of a group join or leave at once.
  * <pre>
- *  offset  size  field  type  meaning
- *     184     4  type   u32   1: message; 2: exit; 3: commitment (see {@link MailboxExits})
- *     192     8  from   u64   the incarnation of the sender, or of the mailbox whose process has exited
- *     200     8  to     u64   the incarnation of the addressee, or 0 for all mailboxes
- *     208     n  data         the message or the commitment; extends to the end
+ *  offset  size  field  type     meaning
+ *      16     4  type   u32      1: message; 2: exit; 3: commitment (see {@link MailboxExits}); 4: join; 5: leave
+ *      20     4  reason u32      of a leave
+ *      24   136  group  name136
+ *     160     8  from   u64      the incarnation of the sender, or of the mailbox whose process has exited
+ *     168     8  to     u64      the incarnation of the addressee, or 0 for all mailboxes
+ *     176     n  data            the message or the commitment; extends to the end
  * </pre>
  * Forwarding does not allocate. Not thread-safe.
  */
 final class CpgMailboxes {
-    private static final int TYPE = CpgExecMessages.MULTICAST_DATA;
-    private static final int FROM = 192;
-    private static final int TO = 200;
-    private static final int DATA = 208;
+    private static final int TYPE = 16;
+    private static final int REASON = 20;
+    private static final int GROUP = CpgExecMessages.ENTRIES;
+    private static final int FROM = 160;
+    private static final int TO = 168;
+    private static final int DATA = 176;
 
     private static final int MESSAGE = 1;
     private static final int EXIT = 2;
     private static final int COMMITMENT = 3;
+    private static final int JOIN = 4;
+    private static final int LEAVE = 5;
 
+    private final CpgDelivery delivery;
     private final ServiceContext context;
     private final GroupTable groups;
     private final MessageWriter head = new MessageWriter().begin(DATA);
     private final MessageWriter event = new MessageWriter().begin(MailboxMessages.EVENT_DATA);
 
-    CpgMailboxes(final ServiceContext context, final GroupTable groups) {
+    CpgMailboxes(final ServiceContext context, final GroupTable groups, final CpgDelivery delivery) {
+        this.delivery = delivery;
         this.context = context;
         this.groups = groups;
     }
 
-    /** Returns whether a MULTICAST is for {@link #onMulticast}. */
-    static boolean matches(final MessageReader multicast) {
-        return multicast.length() >= DATA && multicast.getInt(CpgExecMessages.MESSAGE_LENGTH) == 0;
+    /** Returns whether a JOIN_LIST is for {@link #onMulticast}. */
+    static boolean matches(final MessageReader list) {
+        return list.length() >= DATA
+                && list.getInt(RequestHeader.SIZE) == CpgExecMessages.ENTRIES
+                && list.getInt(TYPE) != 0;
+    }
+
+    /** Sends the join of a mailbox, and returns false if the send queue is full. */
+    boolean sendJoin(final MemorySegment nameField, final long incarnation) {
+        beginMulticast(JOIN, nameField, incarnation, MailboxMessages.ALL);
+        return context.multicast(CpgExecMessages.JOIN_LIST, CpgExecMessages.ENTRIES, head);
+    }
+
+    /** Sends the leave of a mailbox, and returns false if the send queue is full. */
+    boolean sendLeave(final MemorySegment nameField, final long incarnation, final int reason) {
+        beginMulticast(LEAVE, nameField, incarnation, MailboxMessages.ALL);
+        return context.multicast(CpgExecMessages.JOIN_LIST, CpgExecMessages.ENTRIES, head.putInt(REASON, reason));
     }
 
     /** Forwards a client's message unless it is invalid, and returns false if the send queue is full. */
@@ -59,34 +83,40 @@ final class CpgMailboxes {
             deliver(from.group, to, request.segment(), data, length);
             return true;
         }
-        beginMulticast(MESSAGE, from.group, from.incarnation, to);
+        beginMulticast(MESSAGE, from.group.nameField, from.incarnation, to);
         return multicast(request.segment(), data, length);
     }
 
     /** Reports that the process of a mailbox has exited, and returns false if the send queue is full. */
     boolean sendExit(final CpgGroup group, final long incarnation) {
-        beginMulticast(EXIT, group, incarnation, MailboxMessages.ALL);
+        beginMulticast(EXIT, group.nameField, incarnation, MailboxMessages.ALL);
         return multicast(head.segment(), 0, 0);
     }
 
     /** Announces that the exit notice with this commitment will also prove the exit of a mailbox's process. */
     void sendCommitment(final CpgConnection mailbox, final MemorySegment commitment) {
-        beginMulticast(COMMITMENT, mailbox.group, mailbox.incarnation, MailboxMessages.ALL);
+        beginMulticast(COMMITMENT, mailbox.group.nameField, mailbox.incarnation, MailboxMessages.ALL);
         multicast(commitment, 0, ExitNotice.COMMITMENT_LENGTH);
     }
 
     private boolean multicast(final MemorySegment data, final long offset, final int length) {
-        return context.multicast(CpgExecMessages.MULTICAST, TYPE, MessageKind.AGREED, head, data, offset, length);
+        return context.multicast(
+                CpgExecMessages.JOIN_LIST, CpgExecMessages.ENTRIES, MessageKind.AGREED, head, data, offset, length);
     }
 
     void onMulticast(final MessageReader message, final int nodeId) {
-        final CpgGroup group = groups.find(message, CpgExecMessages.GROUP);
+        final long from = message.getLong(FROM);
+        if (message.getInt(TYPE) == JOIN && GroupTable.isValidName(message, GROUP)) {
+            delivery.join(new CpgGroupMember(nodeId, MailboxMessages.pid(from), from, groups.intern(message, GROUP)));
+            return;
+        }
+        final CpgGroup group = groups.find(message, GROUP);
         final int length = message.length() - DATA;
         if (group == null || length > MailboxMessages.DATA_MAX) {
             return;
         }
-        final long from = message.getLong(FROM);
         switch (message.getInt(TYPE)) {
+            case LEAVE -> delivery.leave(group, nodeId, MailboxMessages.pid(from), message.getInt(REASON));
             case MESSAGE -> {
                 group.traffic.record(length, true, context.timers().nowNs());
                 beginEvent(MailboxMessages.MESSAGE_EVENT, nodeId, from, length);
@@ -110,11 +140,10 @@ final class CpgMailboxes {
         }
     }
 
-    private void beginMulticast(final int type, final CpgGroup group, final long from, final long to) {
-        head.putBytes(CpgExecMessages.GROUP, group.nameField)
-                .putInt(CpgExecMessages.MULTICAST_PID, MailboxMessages.pid(from))
-                .putInt(CpgExecMessages.MULTICAST_SOURCE, context.localNodeId())
+    private void beginMulticast(final int type, final MemorySegment nameField, final long from, final long to) {
+        head.putBytes(GROUP, nameField)
                 .putInt(TYPE, type)
+                .putInt(REASON, 0)
                 .putLong(FROM, from)
                 .putLong(TO, to);
     }

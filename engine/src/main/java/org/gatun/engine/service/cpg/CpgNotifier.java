@@ -37,16 +37,12 @@ final class CpgNotifier {
 
     /** Reports processes that have joined a group. They are already in the process list. */
     void joined(final CpgGroup group, final List<CpgGroupMember> joined, final int reason) {
-        groupChanged(group, group.processes, joined, CpgMessages.CONFIGURATION_JOINED, reason);
+        groupChanged(group, joined, CpgMessages.CONFIGURATION_JOINED, reason);
     }
 
     /** Reports processes that leave a group. They are still in the process list. */
     void left(final CpgGroup group, final List<CpgGroupMember> left, final int reason) {
-        final List<CpgGroupMember> remaining = group.processes.stream()
-                .filter(process -> !left.contains(process))
-                .limit(LIST_MAX)
-                .toList();
-        groupChanged(group, remaining, left, CpgMessages.CONFIGURATION_LEFT, reason);
+        groupChanged(group, left, CpgMessages.CONFIGURATION_LEFT, reason);
     }
 
     /**
@@ -56,27 +52,10 @@ final class CpgNotifier {
      * @param countField the field of the event that counts the changed processes, as joined or as left
      */
     private void groupChanged(
-            final CpgGroup group,
-            final List<CpgGroupMember> current,
-            final List<CpgGroupMember> changed,
-            final int countField,
-            final int reason) {
-        if (Math.max(group.processes.size(), changed.size()) > LIST_MAX
-                && Arrays.stream(group.connections).anyMatch(connection -> !connection.isMailbox)) {
-            LOGGER.warn(
-                    "Process group has too many members for one client notification: reporting only the first {}",
-                    LIST_MAX);
-        }
-        putChange(
-                group,
-                current.stream().limit(LIST_MAX).toList(),
-                changed.stream().limit(LIST_MAX).toList(),
-                countField,
-                reason);
-        for (final CpgConnection connection : group.connections) {
-            if (connection.receives() && !connection.isMailbox) {
-                sendChange(connection);
-            }
+            final CpgGroup group, final List<CpgGroupMember> changed, final int countField, final int reason) {
+        final List<CpgGroupMember> ordinary = CpgGroupMember.ordinary(changed);
+        if (!ordinary.isEmpty()) {
+            sendToOrdinaryClients(group, ordinary, countField, reason);
         }
         for (final CpgConnection connection : group.connections) {
             if (connection.receives() && connection.isMailbox) {
@@ -87,6 +66,26 @@ final class CpgNotifier {
             if (connection.wantsInitialTotemConfiguration && !connection.hasInitialTotemConfiguration) {
                 sendTotemConfiguration(connection);
                 connection.hasInitialTotemConfiguration = true;
+            }
+        }
+    }
+
+    private void sendToOrdinaryClients(
+            final CpgGroup group, final List<CpgGroupMember> changed, final int countField, final int reason) {
+        final List<CpgGroupMember> all = CpgGroupMember.ordinary(group.processes);
+        if (all.size() > LIST_MAX && Arrays.stream(group.connections).anyMatch(connection -> !connection.isMailbox)) {
+            LOGGER.warn(
+                    "Process group has too many members for one client notification: reporting only the first {}",
+                    LIST_MAX);
+        }
+        final List<CpgGroupMember> current = all.stream()
+                .filter(process -> countField == CpgMessages.CONFIGURATION_JOINED || !changed.contains(process))
+                .limit(LIST_MAX)
+                .toList();
+        putChange(group, current, changed.stream().limit(LIST_MAX).toList(), countField, reason);
+        for (final CpgConnection connection : group.connections) {
+            if (connection.receives() && !connection.isMailbox) {
+                sendChange(connection);
             }
         }
     }

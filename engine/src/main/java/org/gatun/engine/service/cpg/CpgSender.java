@@ -9,6 +9,7 @@ import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.MailboxMessages;
 
 /** Sends cpg executive messages on behalf of local clients. The multicast path does not allocate. Not thread-safe. */
 final class CpgSender {
@@ -16,6 +17,7 @@ final class CpgSender {
 
     private final ServiceContext context;
     private final DeliveryLatencySampler times;
+    private final CpgMailboxes mailboxes;
     private final MessageWriter writer = new MessageWriter();
 
     /** Each multicast overwrites the same fields, so their padding is cleared only once. */
@@ -29,9 +31,10 @@ final class CpgSender {
      */
     private int members;
 
-    private record Leave(CpgGroup group, int pid) {}
+    private record Leave(CpgGroup group, int pid, long incarnation) {}
 
-    CpgSender(final ServiceContext context, final DeliveryLatencySampler times) {
+    CpgSender(final ServiceContext context, final DeliveryLatencySampler times, final CpgMailboxes mailboxes) {
+        this.mailboxes = mailboxes;
         this.context = context;
         this.times = times;
         this.retry = context.timers().create(this::sendPendingLeaves);
@@ -50,7 +53,10 @@ final class CpgSender {
         if (members >= CpgExecMessages.LOCAL_MEMBERS_MAX) {
             return CsError.TOO_MANY_GROUPS;
         }
-        if (!joinLeave(CpgExecMessages.JOIN, nameField, pid, incarnation, CpgMessages.REASON_JOIN)) {
+        final boolean sent = MailboxMessages.isMailbox(pid, incarnation)
+                ? mailboxes.sendJoin(nameField, incarnation)
+                : joinLeave(CpgExecMessages.JOIN, nameField, pid, incarnation, CpgMessages.REASON_JOIN);
+        if (!sent) {
             return CsError.TRY_AGAIN;
         }
         members++;
@@ -58,8 +64,10 @@ final class CpgSender {
     }
 
     /** Sends a leave, and returns false if the send queue is full. */
-    boolean leave(final CpgGroup group, final int pid, final int reason) {
-        final boolean sent = joinLeave(CpgExecMessages.LEAVE, group.nameField, pid, 0, reason);
+    boolean leave(final CpgGroup group, final int pid, final long incarnation, final int reason) {
+        final boolean sent = MailboxMessages.isMailbox(pid, incarnation)
+                ? mailboxes.sendLeave(group.nameField, incarnation, reason)
+                : joinLeave(CpgExecMessages.LEAVE, group.nameField, pid, 0, reason);
         if (sent) {
             members--;
         }
@@ -87,15 +95,16 @@ final class CpgSender {
      * progress. During synchronisation it could be ordered either side of this node's join list, and ahead of a
      * deferred join. Other nodes would then see an unknown process leave, or keep the process forever.
      */
-    void leaveReliably(final CpgGroup group, final int pid) {
-        pendingLeaves.add(new Leave(group, pid));
+    void leaveReliably(final CpgConnection connection) {
+        pendingLeaves.add(new Leave(connection.group, connection.pid, connection.incarnation));
         sendPendingLeaves();
     }
 
     private void sendPendingLeaves() {
         while (!pendingLeaves.isEmpty()) {
             final Leave first = pendingLeaves.element();
-            if (context.synchronising() || !leave(first.group, first.pid, CpgMessages.REASON_PROCESS_DOWN)) {
+            if (context.synchronising()
+                    || !leave(first.group, first.pid, first.incarnation, CpgMessages.REASON_PROCESS_DOWN)) {
                 retry.start(RETRY_NS);
                 return;
             }

@@ -78,23 +78,23 @@ public final class CpgService extends Service {
         background = context.control().background("client-files");
         gate = new CpgEventGate(context.sequencer());
         notifier = new CpgNotifier(gate);
-        sender = new CpgSender(context, times);
-        datagrams = new CpgDatagrams(context, groups);
-        mailboxes = new CpgMailboxes(context, groups);
-        exits = new MailboxExits(context, groups, mailboxes, commitment);
         final ProcessListSync exchange = new ProcessListSync(context, groups, notifier);
         final CpgDelivery delivery = new CpgDelivery(context, groups, gate, notifier, exchange, times);
+        mailboxes = new CpgMailboxes(context, groups, delivery);
+        sender = new CpgSender(context, times, mailboxes);
+        datagrams = new CpgDatagrams(context, groups);
+        exits = new MailboxExits(context, groups, mailboxes, commitment);
         context.onSynchronisation(exchange);
         context.onMessage(CpgExecMessages.JOIN, CpgExecMessages.JOIN_LENGTH, delivery::onJoin);
         context.onMessage(CpgExecMessages.LEAVE, CpgExecMessages.JOIN_LENGTH, delivery::onLeave);
-        context.onMessage(CpgExecMessages.JOIN_LIST, CpgExecMessages.ENTRIES, exchange::onJoinList);
-        context.onMessage(CpgExecMessages.MULTICAST, CpgExecMessages.MULTICAST_DATA, (message, nodeId) -> {
+        context.onMessage(CpgExecMessages.JOIN_LIST, CpgExecMessages.ENTRIES, (message, nodeId) -> {
             if (CpgMailboxes.matches(message)) {
                 mailboxes.onMulticast(message, nodeId);
             } else {
-                delivery.onMulticast(message, nodeId);
+                exchange.onJoinList(message, nodeId);
             }
         });
+        context.onMessage(CpgExecMessages.MULTICAST, CpgExecMessages.MULTICAST_DATA, delivery::onMulticast);
         // Nodes that still send the old down list compute the departed members locally, as all others do.
         context.onMessage(CpgExecMessages.OLD_DOWN_LIST, 0, (message, nodeId) -> {});
         context.onMessage(CpgExecMessages.DOWN_LIST, CpgExecMessages.LEFT_NODES, exchange::onDownList);
@@ -188,7 +188,7 @@ public final class CpgService extends Service {
         connection.zeroCopy.close();
         final CpgGroup group = connection.group;
         if (connection.canSend()) {
-            sender.leaveReliably(group, connection.pid);
+            sender.leaveReliably(connection);
             exits.onLost(connection);
         }
         connection.leaveCompleted();
@@ -249,7 +249,9 @@ public final class CpgService extends Service {
         final CsError error = switch (connection.state) {
             case UNJOINED, LEAVE_STARTED -> CsError.NOT_EXIST;
             case JOIN_STARTED -> CsError.BUSY;
-            case JOIN_COMPLETED -> result(sender.leave(connection.group, connection.pid, CpgMessages.REASON_LEAVE));
+            case JOIN_COMPLETED ->
+                result(sender.leave(
+                        connection.group, connection.pid, connection.incarnation, CpgMessages.REASON_LEAVE));
         };
         if (error == CsError.OK) {
             connection.state = CpgConnection.State.LEAVE_STARTED;
@@ -311,7 +313,7 @@ public final class CpgService extends Service {
 
     private void membershipGet(final ClientSession session, final MessageReader request) {
         final CpgGroup group = groups.find(request, CpgMessages.REQUEST_GROUP);
-        final List<CpgGroupMember> all = group == null ? List.of() : group.processes;
+        final List<CpgGroupMember> all = group == null ? List.of() : CpgGroupMember.ordinary(group.processes);
         final int count = Math.min(all.size(), CpgMessages.MEMBERSHIP_RECORDS_MAX);
         writer.begin(CpgMessages.MEMBERSHIP_RESPONSE_LENGTH).putInt(CpgMessages.MEMBERSHIP_COUNT, count);
         CpgGroupMember.putAll(

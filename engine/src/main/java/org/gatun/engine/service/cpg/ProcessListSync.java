@@ -2,6 +2,7 @@ package org.gatun.engine.service.cpg;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -106,8 +107,10 @@ final class ProcessListSync implements SyncService {
 
     /** Handles a member's join list by recording its processes as announced. */
     void onJoinList(final MessageReader message, final int nodeId) {
-        final int size = Math.min(message.getInt(RequestHeader.SIZE), message.length());
-        final int count = (Math.max(size, 0) - CpgExecMessages.ENTRIES) / CpgExecMessages.ENTRY_LENGTH;
+        final boolean hasIncarnations = message.length() > message.getInt(RequestHeader.SIZE);
+        final int count = (message.length() - CpgExecMessages.ENTRIES)
+                / (CpgExecMessages.ENTRY_LENGTH + (hasIncarnations ? Long.BYTES : 0));
+        final int size = CpgExecMessages.ENTRIES + count * CpgExecMessages.ENTRY_LENGTH;
         for (int i = 0; i < count; i++) {
             final int entry = CpgExecMessages.ENTRIES + i * CpgExecMessages.ENTRY_LENGTH;
             final long incarnation = CpgExecMessages.incarnation(message, size, count, i);
@@ -126,7 +129,10 @@ final class ProcessListSync implements SyncService {
     }
 
     private boolean sendJoinList() {
-        final List<CpgGroupMember> local = select(groups.processes, this::isLocal);
+        final List<CpgGroupMember> local = new ArrayList<>(select(groups.processes, this::isLocal));
+        local.sort(Comparator.comparing(CpgGroupMember::isMailbox));
+        final int declaredSize =
+                CpgExecMessages.ENTRIES + CpgGroupMember.ordinary(local).size() * CpgExecMessages.ENTRY_LENGTH;
         final int size = CpgExecMessages.ENTRIES + local.size() * CpgExecMessages.ENTRY_LENGTH;
         if (local.stream().anyMatch(process -> process.incarnation() != 0)) {
             CpgGroupMember.putIncarnations(writer.begin(size + local.size() * Long.BYTES), size, local);
@@ -139,7 +145,7 @@ final class ProcessListSync implements SyncService {
                     .putBytes(entry + CpgExecMessages.ENTRY_GROUP, process.group().nameField);
             entry += CpgExecMessages.ENTRY_LENGTH;
         }
-        return local.isEmpty() || context.multicast(CpgExecMessages.JOIN_LIST, size, writer);
+        return local.isEmpty() || context.multicast(CpgExecMessages.JOIN_LIST, declaredSize, writer);
     }
 
     private void removeDownNodes() {
