@@ -14,6 +14,8 @@ import org.gatun.sim.safety.SafetyChecker;
 import org.gatun.sim.safety.SafetyHistory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Hosts return at the worst moment of a long gather. All nodes run Gatun over one knet link, with a token timeout of 3 s. A silent
@@ -22,7 +24,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(DisableLoggingExtension.class)
 final class ReturningHostsTest {
     private static SafetyHistory play(final int nodes, final Fault... faults) {
-        final ClusterPlan plan = new ClusterPlan(1, nodes);
+        return play(new ClusterPlan(1, nodes), faults);
+    }
+
+    private static SafetyHistory play(final ClusterPlan plan, final Fault... faults) {
         plan.links = 1;
         plan.tokenGrows = false;
         plan.steadyWriters = true;
@@ -57,6 +62,22 @@ final class ReturningHostsTest {
                     play(4, crash(2, 0, restartMs), crash(1, 3200, 15_000), cut(4, 2, 3, restartMs, restartMs + 500));
             assertKeeps(history, 3, 4);
             assertKeeps(history, 4, 3);
+        }
+    }
+
+    /** With {@code wait_for_all}, a needed host dies, and the one that was down for maintenance starts before its exclusion. */
+    @ParameterizedTest
+    @CsvSource({"1, 2", "1, 4", "2, 1", "2, 3", "3, 4", "4, 1", "4, 3"})
+    void shouldKeepAllMembersQuorateWhenANodeReplacesANeededOne(final int absent, final int dead) {
+        for (final String option : List.of("none", "auto_tie_breaker")) {
+            final ClusterPlan plan = new ClusterPlan(1, 4);
+            plan.waitForAll = true;
+            plan.autoTieBreaker = option.equals("auto_tie_breaker");
+            final SafetyHistory history = play(plan, crash(absent, 0, 14_000), crash(dead, 10_000, 30_000));
+            IntStream.rangeClosed(1, 4)
+                    .filter(node -> node != dead)
+                    .forEach(node -> assertTrue(
+                            history.quorumAt(node, history.startMs() + 25_000).quorate(), history::toString));
         }
     }
 

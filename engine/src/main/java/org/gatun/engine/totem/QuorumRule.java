@@ -9,8 +9,16 @@ package org.gatun.engine.totem;
  * Uniform delivery needs all members of a quorate ring to mark their messages, and to remember that ring.
  */
 public interface QuorumRule {
-    /** The rule of a node that has no quorum to lose, or no quorum provider. */
+    /** The rule of a node that has no quorum provider, or has not counted any votes yet. */
     QuorumRule NONE = partition -> Outcome.UNCHANGED;
+
+    /** The rule of a node whose provider has found that it has no quorum. */
+    QuorumRule INQUORATE = new QuorumRule() {
+        @Override
+        public Outcome apply(final int[] partition) {
+            return Outcome.UNCHANGED;
+        }
+    };
 
     /** The effect of a partition on the reported quorum. */
     enum Outcome {
@@ -28,6 +36,19 @@ public interface QuorumRule {
      * @param partition the ids of some nodes, with or without this one. A node whose votes are not known has none.
      */
     Outcome apply(int[] partition);
+
+    /** Returns whether the node has a quorum to lose. */
+    default boolean isQuorate() {
+        return this != NONE && this != INQUORATE;
+    }
+
+    /**
+     * Returns whether the node may use reserved sequence numbers. They let it send after a partition has stopped the token.
+     * That would lose more writes than C corosync does if the messages are not uniform, and other members report quorum.
+     */
+    default boolean allowsReservations() {
+        return this != INQUORATE && !allowsDisjointQuorums();
+    }
 
     /** Returns the votes of a member. */
     default int votesOf(final int nodeId) {

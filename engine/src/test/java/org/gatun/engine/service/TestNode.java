@@ -29,6 +29,7 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     private final Map<Integer, String> expectedExits = new HashMap<>();
     private int[] successors = {};
     private long nowNs;
+    private boolean isInMixedRing;
 
     public TestNode(final TestRing ring, final int nodeId, final Service... services) {
         this.ring = ring.add(nodeId);
@@ -146,7 +147,12 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
 
     @Override
     public boolean supportsSafeDelivery() {
-        return true;
+        return !isInMixedRing;
+    }
+
+    /** Makes the services follow the rules for a ring with a C member. */
+    public void assumeMixedRing() {
+        isInMixedRing = true;
     }
 
     @Override

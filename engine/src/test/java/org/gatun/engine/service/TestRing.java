@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.QuorumRule;
@@ -178,6 +179,12 @@ public final class TestRing {
 
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
     private long sequence;
+    private UnaryOperator<List<Node>> order = UnaryOperator.identity();
+
+    /** Changes the order in which the nodes send in each rotation. The function gets a new list, sorted by node id. */
+    public void reorder(final UnaryOperator<List<Node>> newOrder) {
+        order = newOrder;
+    }
 
     /** Adds a node that is not yet in a ring. Replaces any node with the same id, as a restart after a crash would. */
     public Node add(final int nodeId) {
@@ -226,7 +233,7 @@ public final class TestRing {
     /** Runs one token rotation and returns whether any node did work. */
     public boolean round() {
         boolean busy = false;
-        for (final Node node : List.copyOf(nodes.values())) {
+        for (final Node node : order.apply(new ArrayList<>(nodes.values()))) {
             busy |= node.visit();
         }
         return busy;

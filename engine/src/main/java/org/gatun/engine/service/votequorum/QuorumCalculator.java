@@ -2,7 +2,9 @@ package org.gatun.engine.service.votequorum;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.gatun.engine.config.cmap.ConfigMap;
@@ -186,6 +188,31 @@ final class QuorumCalculator {
         listener.onRecalculated();
     }
 
+    /**
+     * Returns whether the senders of these messages have a majority beside which no other partition can be quorate. They must
+     * agree with this node on the expected votes, and no option may have lowered the quorum of the absent nodes.
+     */
+    boolean isOnlyPossibleQuorum(final List<NodeInfo> infos) {
+        final int expected = us.expectedVotes;
+        final Map<Integer, Integer> votes = new HashMap<>();
+        for (final NodeInfo info : infos) {
+            final boolean isPlain = info.isOfDevice()
+                    ? info.votes() == 0
+                    : info.expectedVotes() == expected && !info.has(VoteNode.FLAG_LEAVING);
+            if (!isPlain) {
+                return false;
+            }
+            votes.put(info.nodeId(), info.votes());
+        }
+        final long present =
+                votes.values().stream().mapToLong(Integer::longValue).sum();
+        final boolean needsPlainMajority = quorum == expected / 2 + 1 && device.votes == 0;
+        final boolean mayLowerQuorum = settings.lastManStanding() || settings.allowDownscale();
+        // With an odd number of votes, the tie breaker also applies to the largest minority.
+        final boolean absentMayTie = settings.tieBreaker().isOn() && expected - present == expected / 2;
+        return needsPlainMajority && present >= quorum && !mayLowerQuorum && !absentMayTie;
+    }
+
     /** Returns the result of the last recalculation. */
     VoteCount result() {
         return new VoteCount(
@@ -205,7 +232,7 @@ final class QuorumCalculator {
     /** Returns which sets of current and former members would be quorate. */
     QuorumRule rule() {
         if (!quorate && !mayOtherMembersBeQuorate()) {
-            return QuorumRule.NONE;
+            return QuorumRule.INQUORATE;
         }
         // With master_wins, the device's vote for one member makes its partition quorate.
         final int deviceVotes = masterWinsAllowed ? quorum : device.votes;
@@ -222,8 +249,8 @@ final class QuorumCalculator {
     }
 
     /**
-     * Returns whether only {@code wait_for_all} keeps this node from quorum, and may not keep the others. A count between
-     * two members' messages can lack quorum, and so start the wait again on some members only, as in C corosync.
+     * Returns whether only {@code wait_for_all} keeps this node from quorum, and may not keep the others. Unless
+     * {@link #isOnlyPossibleQuorum} holds, the wait can start again on some members only, as in C corosync.
      */
     private boolean mayOtherMembersBeQuorate() {
         return waitForAllStatus

@@ -33,7 +33,13 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     private static final long MS = 1_000_000L;
     private static final int STOP_PRIORITY = 2;
 
+    private enum Recount {
+        NOW,
+        LATER
+    }
+
     private final QuorumCallback quorumCallback;
+    private final VoteCollector collector = new VoteCollector();
     private ServiceContext context;
     private ConfigMap config;
     private QuorumCalculator count;
@@ -250,19 +256,41 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     // ---- executive messages
 
     private void onNodeInfo(final MessageReader message, final int from) {
-        final int id = message.getInt(16);
-        final int votes = message.getInt(20);
-        if (id == 0) {
-            onDeviceInfo(from, votes);
-        } else if (id != from) {
+        final NodeInfo info =
+                new NodeInfo(from, message.getInt(16), message.getInt(20), message.getInt(24), message.getInt(28));
+        if (!info.isOfDevice() && info.nodeId() != from) {
             // Accepting votes for another node would make it a member forever, because no membership change would
             // remove it.
             LOGGER.warn(
                     "Ignoring vote information that node {} sent for node {}: a node may report only its own votes",
                     Integer.toUnsignedString(from),
-                    Integer.toUnsignedString(id));
+                    Integer.toUnsignedString(info.nodeId()));
+        } else if (!collector.isCollecting()) {
+            countOne(info);
+        } else if (collector.add(info)) {
+            countCollected();
+        }
+    }
+
+    /**
+     * Counts the collected votes together if that is safe, and otherwise as C corosync does. There, the count after one
+     * message can lack quorum and start {@code wait_for_all} again, which may be all that prevents a second quorate partition.
+     */
+    private void countCollected() {
+        final List<NodeInfo> infos = collector.take();
+        if (count.isOnlyPossibleQuorum(infos)) {
+            infos.stream().filter(info -> !info.isOfDevice()).forEach(info -> applyVotes(info, Recount.LATER));
+            count.recalculate(false, false);
         } else {
-            onNodeInfo(id, votes, message.getInt(24), message.getInt(28));
+            infos.forEach(this::countOne);
+        }
+    }
+
+    private void countOne(final NodeInfo info) {
+        if (info.isOfDevice()) {
+            onDeviceInfo(info.sender(), info.votes());
+        } else {
+            applyVotes(info, Recount.NOW);
         }
     }
 
@@ -276,7 +304,11 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         }
     }
 
-    private void onNodeInfo(final int id, final int votes, final int expected, final int flags) {
+    private void applyVotes(final NodeInfo info, final Recount recount) {
+        final int id = info.nodeId();
+        final int votes = info.votes();
+        final int expected = info.expectedVotes();
+        final int flags = info.flags();
         VoteNode node = count.find(id);
         final boolean isNew = node == null;
         if (isNew) {
@@ -312,13 +344,14 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
             count.hasSeenWeightedNode = true;
             lastManStandingTimer.cancel();
         }
-        if (isNew
+        final boolean hasChanged = isNew
                 || node == count.us
                 || node.is(VoteNode.FLAG_FIRST)
                 || votes != oldVotes
                 || node.expectedVotes != oldExpected
                 || node.flags != oldFlags
-                || node.state != oldState) {
+                || node.state != oldState;
+        if (hasChanged && recount == Recount.NOW) {
             count.recalculate(isLeaving || isAuthoritative, isLeaving);
         }
         if (count.settings.waitForAll() && !node.is(VoteNode.FLAG_WFA_STATUS) && node.is(VoteNode.FLAG_QUORATE)) {
@@ -331,6 +364,8 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     }
 
     private void onReconfigure(final MessageReader message, final int from) {
+        // Earlier node information would undo this change.
+        countCollected();
         final int value = message.getInt(20);
         switch (message.getU8(24)) {
             case VoteMessages.PARAM_EXPECTED_VOTES -> {
@@ -369,6 +404,10 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
 
     @Override
     public void syncInit(final int[] transitional, final int[] members, final RingId ring) {
+        countCollected();
+        if (context.control().supportsSafeDelivery()) {
+            collector.begin(members);
+        }
         synchronising = true;
         processed = false;
         registerSent = false;
@@ -422,6 +461,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
 
     @Override
     public void syncActivate() {
+        countCollected();
         count.recalculate(false, false);
         synchronising = false;
         onRecalculated();

@@ -139,7 +139,7 @@ final class VoteOptionsTest {
                     quorate ? QuorumRule.Outcome.UNCHANGED : QuorumRule.Outcome.LOST,
                     predicted,
                     Arrays.toString(partition));
-            assertEquals(!quorate, cluster.node(1).ring().quorumRule() == QuorumRule.NONE);
+            assertEquals(!quorate, cluster.node(1).ring().quorumRule() == QuorumRule.INQUORATE);
         }
     }
 
@@ -247,20 +247,20 @@ final class VoteOptionsTest {
             }
             cluster.wire().run();
             for (int id = 1; id <= 3; id++) {
-                assertEquals(QuorumRule.NONE, cluster.node(id).ring().quorumRule());
+                assertEquals(QuorumRule.INQUORATE, cluster.node(id).ring().quorumRule());
             }
         }
     }
 
     /**
      * Returns a cluster of five with {@code wait_for_all}, in which node 5 has left a ring of three just as the newcomer has
-     * joined it. The survivors are too few until the newcomer's votes have arrived. The node ids decide the order of the
-     * messages.
+     * joined it. With {@code last_man_standing} the votes are counted one by one, in the order of the node ids, and the
+     * survivors are too few until those of the newcomer.
      */
     private static InMemoryQuorumCluster replaceANeededNodeWith(final int newcomer) {
         final int first = newcomer == 1 ? 2 : 1;
         final int second = newcomer == 3 ? 2 : 3;
-        return startCluster(5, Map.of("wait_for_all", on()))
+        return startCluster(5, Map.of("wait_for_all", on(), "last_man_standing", on()))
                 .ring(first, second, 5)
                 .start(newcomer)
                 .ring(newcomer)
@@ -272,10 +272,10 @@ final class VoteOptionsTest {
     void shouldGiveTheRingNoQuorumRuleIfAllMembersHaveJoinedWaitingOrAreTooFew() {
         final InMemoryQuorumCluster cluster =
                 startCluster(5, Map.of("wait_for_all", on())).ring(1, 2);
-        assertEquals(QuorumRule.NONE, cluster.node(1).ring().quorumRule());
+        assertEquals(QuorumRule.INQUORATE, cluster.node(1).ring().quorumRule());
         cluster.start(3).ring(3).ring(1, 2, 3);
         for (int id = 1; id <= 3; id++) {
-            assertEquals(QuorumRule.NONE, cluster.node(id).ring().quorumRule());
+            assertEquals(QuorumRule.INQUORATE, cluster.node(id).ring().quorumRule());
         }
     }
 

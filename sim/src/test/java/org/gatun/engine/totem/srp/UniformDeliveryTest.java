@@ -236,6 +236,23 @@ final class UniformDeliveryTest {
         }
     }
 
+    /** The messages of node 3 are not uniform. With C corosync, they stop with the token, which node 2 would pass to it. */
+    @Test
+    void shouldStopTheWritesOfAMemberWithoutQuorumWhenTheTokenStops() {
+        try (ScriptedRing cluster = ring(3)) {
+            cluster.node(3).ring.updateQuorumRule(QuorumRule.INQUORATE);
+            for (int i = 0; i < 50; i++) {
+                cluster.node(3).send(0);
+                cluster.run(10);
+            }
+            cluster.loss = apart(2);
+            cluster.run(1);
+            cluster.node(3).send(WRITE);
+            cluster.run(STALL_MS);
+            assertEquals(List.of(), nodesWith(cluster, "3:77"));
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"3, 1", "3, 3", "5, 1", "5, 3", "6, 3", "7, 5", "8, 3", "9, 3"})
     void shouldNotWaitForAFarNode(final int size, final int far) {

@@ -4,7 +4,6 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
-import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.OldRingState;
 import org.gatun.engine.totem.srp.state.RingContext;
@@ -69,7 +68,7 @@ public final class CommitPhase {
 
     /** Called for each new rule, because a quorum device may cast its vote after the synchronisation. */
     public void onQuorumRuleChanged() {
-        if (ring.quorumRule() != QuorumRule.NONE) {
+        if (ring.quorumRule().isQuorate()) {
             quorateSeq = Math.max(quorateSeq, reportedSeq);
         }
     }

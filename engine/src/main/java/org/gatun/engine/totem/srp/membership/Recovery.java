@@ -4,7 +4,6 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import java.util.Arrays;
 import org.gatun.engine.totem.ProtocolExtension;
-import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
@@ -119,7 +118,7 @@ public final class Recovery {
     }
 
     private boolean isQuorum(final NodeSet nodes) {
-        return ring.quorumRule() != QuorumRule.NONE && ring.keepsQuorum(nodes);
+        return ring.quorumRule().isQuorate() && ring.keepsQuorum(nodes);
     }
 
     /** Returns the retransmission flag for the representative's first token on the new ring. */

@@ -5,7 +5,6 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 import java.util.ArrayDeque;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
-import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
@@ -484,7 +483,7 @@ public final class McastSender {
         if (ring.state() == RingState.OPERATIONAL
                 && !waitingTransAck
                 && ring.usesReservations()
-                && ring.quorumRule() != QuorumRule.NONE
+                && ring.quorumRule().isQuorate()
                 && !ring.quorumRule().allowsDisjointQuorums()) {
             McastMessage.setUniform(frame, seq, dependency(), receiveWindow.aru(), request);
         }

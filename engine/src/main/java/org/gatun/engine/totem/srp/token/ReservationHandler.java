@@ -226,7 +226,7 @@ final class ReservationHandler {
             return true;
         }
         // After a pause of this process, messages are served before the confirmation timer expires.
-        if (isOverdue() || ring.tokenTimers.isLate(nowNs) || ring.quorumRule().allowsDisjointQuorums()) {
+        if (isOverdue() || ring.tokenTimers.isLate(nowNs) || !ring.quorumRule().allowsReservations()) {
             return false;
         }
         awaitConfirmation(nowNs);

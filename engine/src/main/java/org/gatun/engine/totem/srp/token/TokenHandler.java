@@ -317,7 +317,7 @@ public final class TokenHandler implements OrfTokenSource {
     /** Returns whether this node needs the token to keep rotating, and to number the messages. */
     private boolean isBusy() {
         return ring.state() != RingState.OPERATIONAL
-                || ring.quorumRule().allowsDisjointQuorums()
+                || !ring.quorumRule().allowsReservations()
                 || sender.isBusy()
                 || reservations.hasRefused()
                 || receiveWindow.isDeliveryBlocked()

@@ -1,0 +1,58 @@
+package org.gatun.engine.service.votequorum;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.gatun.engine.config.model.NodeIds;
+
+/**
+ * Collects the votes of a synchronisation. <b>Invariant:</b> the quorum of a ring of Gatun nodes does not depend on the order in
+ * which its members' votes arrive. A mixed ring collects nothing, because its C members count after each message.
+ *
+ * <pre>
+ *  state       event                                       next        action
+ *  idle        a ring of Gatun nodes synchronises          collecting
+ *  idle        node information                            idle        count it
+ *  collecting  node information                            collecting  keep it
+ *  collecting  that of the last member                     idle        count what was kept
+ *  collecting  the round ends, a reconfiguration, is full  idle        count what was kept
+ * </pre>
+ *
+ * Confined to the ring thread.
+ */
+final class VoteCollector {
+    /** A member sends two messages in a synchronisation, and a few more at its start or in a reload. */
+    private static final int CAPACITY = 8 * NodeIds.MAX;
+
+    private final List<NodeInfo> collected = new ArrayList<>();
+    private final Set<Integer> awaited = new HashSet<>();
+
+    /** Starts to collect for a new ring. */
+    void begin(final int[] members) {
+        Arrays.stream(members).forEach(awaited::add);
+    }
+
+    boolean isCollecting() {
+        return !awaited.isEmpty();
+    }
+
+    /** Keeps a message, and returns whether the caller must now {@link #take} all of them. */
+    boolean add(final NodeInfo info) {
+        collected.add(info);
+        awaited.remove(info.nodeId());
+        return awaited.isEmpty() || collected.size() == CAPACITY;
+    }
+
+    /** Ends the collection, and returns the messages in ascending order of their senders, as a C ring delivers them. */
+    List<NodeInfo> take() {
+        final List<NodeInfo> sorted = collected.stream()
+                .sorted(Comparator.comparing(NodeInfo::sender, Integer::compareUnsigned))
+                .toList();
+        collected.clear();
+        awaited.clear();
+        return sorted;
+    }
+}
