@@ -6,10 +6,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.config.model.KnetLink;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.service.NodeDirectory;
-import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkState;
 

@@ -1,6 +1,7 @@
 package org.gatun.engine.transport;
 
 import java.util.List;
+import org.gatun.engine.config.model.KnetLink;
 
 /**
  * The state and statistics of the knet links, for monitoring, independent of the knet implementation. Statistics use

@@ -3,6 +3,7 @@ package org.gatun.engine.transport;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
+import org.gatun.engine.config.model.KnetLink;
 
 /**
  * What a node reports to the other members about one of its knet links. The figures of a degraded link are those of the

@@ -29,6 +29,7 @@ import java.util.Set;
 import org.gatun.engine.service.journal.Journal;
 import org.gatun.engine.service.journal.JournalEntry;
 import org.gatun.engine.service.journal.JournalEntry.Kind;
+import org.gatun.engine.service.journal.VoteState;
 
 /**
  * An entry in the context of its journal. Clocks may differ and be stepped, so journals are aligned at the rings that
@@ -39,7 +40,9 @@ final class Observation {
 
     final int node;
     final JournalEntry entry;
+    /** The neighbours in the journal. Entries about links are skipped, and have none. */
     Observation previous;
+
     Observation next;
     /** The entry's ring id, made unique: ring ids repeat if all nodes lose their state. */
     String ring;
@@ -55,6 +58,8 @@ final class Observation {
 
     private long elapsedMs;
     private int run;
+    /** Whether entries may be missing between {@link #previous} and this one. */
+    private boolean followsGap;
 
     private Observation(final int node, final JournalEntry entry) {
         this.node = node;
@@ -82,14 +87,21 @@ final class Observation {
 
     private static List<Observation> link(final int node, final List<JournalEntry> entries) {
         final List<Observation> own = new ArrayList<>();
+        Observation previous = null;
+        boolean hasGap = false;
         for (final JournalEntry entry : entries) {
             final Observation one = new Observation(node, entry);
             one.elapsedMs = entry.number(AT);
             if (!own.isEmpty()) {
-                one.previous = own.getLast();
-                one.previous.next = one;
-                one.elapsedMs = one.previous.elapsedMs + entry.msSince(one.previous.entry);
-                one.run = one.previous.run + (one.is(Kind.START) ? 1 : 0);
+                one.elapsedMs = own.getLast().elapsedMs + entry.msSince(own.getLast().entry);
+                one.run = own.getLast().run + (one.is(Kind.START) ? 1 : 0);
+            }
+            hasGap |= entry.has(GAP);
+            if (!one.is(Kind.LINK)) {
+                one.follow(previous);
+                one.followsGap = hasGap;
+                hasGap = false;
+                previous = one;
             }
             own.add(one);
         }
@@ -104,6 +116,13 @@ final class Observation {
             }
         }
         return own;
+    }
+
+    private void follow(final Observation earlier) {
+        previous = earlier;
+        if (earlier != null) {
+            earlier.next = this;
+        }
     }
 
     private void align(final List<Observation> shared, final Map<String, Observation> anchors) {
@@ -166,10 +185,10 @@ final class Observation {
 
     /** Returns a new list of the members of this entry's ring if that is known to have had quorum, or else an empty one. */
     List<Integer> quorateMembers() {
-        String quorum = "";
+        VoteState quorum = VoteState.UNKNOWN;
         for (Observation one = previous; one != null && one.ring.equals(ring); one = one.previous) {
-            quorum = quorum.isEmpty() ? one.entry.text(QUORUM) : quorum;
-            if (one.is(Kind.FORMED) && quorum.equals("yes")) {
+            quorum = quorum == VoteState.UNKNOWN ? one.entry.state(QUORUM) : quorum;
+            if (one.is(Kind.FORMED) && quorum == VoteState.YES) {
                 return one.entry.nodes(MEMBERS);
             }
         }
@@ -184,7 +203,7 @@ final class Observation {
     /** Returns the first entry from this one on that {@link #serves}, or else the last before a gap or the end. */
     Observation recovery() {
         Observation one = this;
-        while (!one.serves() && one.next != null && !one.next.entry.has(GAP)) {
+        while (!one.serves() && one.next != null && !one.next.followsGap) {
             one = one.next;
         }
         return one;
@@ -213,12 +232,12 @@ final class Observation {
 
     /** Returns what happened to the quorum, as in {@code kept quorum}. */
     String quorumChange() {
-        final boolean had = entry.text(WAS).equals("yes");
-        return switch (entry.text(QUORUM)) {
-            case "yes" -> had ? "kept quorum" : "gained quorum";
-            case "no" -> had ? "lost quorum" : "had no quorum";
-            case "none" -> "went on without a quorum provider";
-            default -> "formed a ring that had not synchronised";
+        final boolean had = entry.affirms(WAS);
+        return switch (entry.state(QUORUM)) {
+            case YES -> had ? "kept quorum" : "gained quorum";
+            case NO -> had ? "lost quorum" : "had no quorum";
+            case NONE -> "went on without a quorum provider";
+            case UNKNOWN -> "formed a ring that had not synchronised";
         };
     }
 

@@ -2,13 +2,17 @@ package org.gatun.tools.why;
 
 import static org.gatun.engine.service.journal.JournalField.AT;
 import static org.gatun.engine.service.journal.JournalField.BEFORE;
+import static org.gatun.engine.service.journal.JournalField.DEGRADED_LINKS;
+import static org.gatun.engine.service.journal.JournalField.DOWN_LINKS;
 import static org.gatun.engine.service.journal.JournalField.DROPPED;
 import static org.gatun.engine.service.journal.JournalField.JOINED;
 import static org.gatun.engine.service.journal.JournalField.MEMBERS;
 import static org.gatun.engine.service.journal.JournalField.NODE;
 import static org.gatun.engine.service.journal.JournalField.QUORUM;
 import static org.gatun.engine.service.journal.JournalField.RING;
+import static org.gatun.engine.service.journal.JournalField.SILENT;
 import static org.gatun.engine.service.journal.JournalField.TEXT;
+import static org.gatun.engine.service.journal.JournalField.UP_LINKS;
 import static org.gatun.engine.service.journal.JournalField.WAS;
 
 import java.time.Instant;
@@ -19,11 +23,13 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -59,6 +65,9 @@ public final class Timeline {
     private final Map<Integer, Journal> journals;
     private final List<Observation> all;
     private final List<Observation> formerNames;
+    /** The entries about links, in the order of their onsets. */
+    private final List<Observation> linkChanges;
+
     private final HostNames names;
     private final List<Dated> events = new ArrayList<>();
 
@@ -72,6 +81,9 @@ public final class Timeline {
         this.journals = journals;
         all = Observation.of(journals);
         formerNames = select(one -> one.is(Kind.FORMER_NAME) && one.entry.has(NODE));
+        linkChanges = select(one -> one.is(Kind.LINK)).stream()
+                .sorted(Comparator.comparingLong(LinkFaults::onsetMs))
+                .toList();
         final Map<Integer, String> known = new HashMap<>(configured);
         known.values().removeIf(String::isEmpty);
         journals.values().forEach(journal -> journal.names().forEach(known::putIfAbsent));
@@ -81,19 +93,20 @@ public final class Timeline {
         names = new HostNames(known);
 
         for (final List<Observation> reports : group(
-                        select(Outage::endsRing), one -> one.oldRing.isEmpty() ? one : one.oldRing)
+                        select(OutageEvidence::endsRing), one -> one.oldRing.isEmpty() ? one : one.oldRing)
                 .values()) {
-            final Outage outage = new Outage(reports, namesAt(reports.getFirst()));
-            add(outage.first(), outage.explain());
+            final OutageEvidence evidence = new OutageEvidence(reports);
+            add(evidence.first(), new Outage(evidence, namesAt(reports.getFirst())).explain());
         }
         group(select(one -> one.entry.has(JOINED) && !isBriefStart(one)), one -> one.ring)
                 .values()
                 .forEach(this::addArrival);
         group(
-                        select(one -> !one.isPrelude()),
+                        select(one -> !one.isPrelude() && !one.is(Kind.LINK)),
                         one -> List.of(one.entry.kind(), one.ring, one.entry.text(TEXT), one.quorumChange()))
                 .values()
                 .forEach(this::addOccurrences);
+        addLinkChanges();
         events.sort(Comparator.comparingLong(Dated::orderMs));
     }
 
@@ -215,16 +228,18 @@ public final class Timeline {
             details.add("No earlier journal was read on " + then.of(nodes(fresh)) + '.');
         }
         others.addAll(nodes(starts));
-        final String quorum = switch (main.entry.text(QUORUM)) {
-            case "yes" -> main.entry.text(WAS).equals("yes") ? "" : "; the ring gained quorum";
-            case "no" -> "; the ring had no quorum";
-            case "none" -> "";
-            default -> "; the ring had not synchronised";
+        final String quorum = switch (main.entry.state(QUORUM)) {
+            case YES -> main.entry.affirms(WAS) ? "" : "; the ring gained quorum";
+            case NO -> "; the ring had no quorum";
+            case NONE -> "";
+            case UNKNOWN -> "; the ring had not synchronised";
         };
-        final String delay =
-                start(main) == null && !Outage.endsRing(main) && !main.entry.denies(WAS) && main.stoppedMs() > SAME_MS
-                        ? "; service stopped for " + main.downtime()
-                        : "";
+        final String delay = start(main) == null
+                        && !OutageEvidence.endsRing(main)
+                        && !main.entry.denies(WAS)
+                        && main.stoppedMs() > SAME_MS
+                ? "; service stopped for " + main.downtime()
+                : "";
         events.add(new Dated(
                 main,
                 main.orderMs,
@@ -265,15 +280,8 @@ public final class Timeline {
                 yield voteChange(reports, who);
             }
             case STALL -> {
-                details.addAll(Outage.symptoms(reports, then));
-                final List<String> faults = Outage.ownFaults(reports, then);
-                yield (faults.isEmpty()
-                                ? Outage.lagClause(reports, then)
-                                        .or(() -> Outage.linkClause(reports, then))
-                                        .orElse("the token was late on " + who)
-                                : HostNames.and(faults))
-                        + "; members and quorum did not change; service stopped for "
-                        + Observation.duration(first.stoppedMs()) + Outage.onLagging(reports, then);
+                details.addAll(Symptoms.details(reports, then));
+                yield stall(reports, then);
             }
             case RELOAD -> who + " reloaded the configuration" + (text.isEmpty() ? "" : " (" + text + ')');
             case REFUSAL -> who + " refused a reload: " + text;
@@ -281,11 +289,72 @@ public final class Timeline {
             case SAVED -> "last entry in the journal of " + who;
             default -> "";
         };
-        if (!sentence.isEmpty() && !Outage.endsRing(first)) {
+        if (!sentence.isEmpty() && !OutageEvidence.endsRing(first)) {
             final List<Integer> involved = new ArrayList<>(nodes(reports));
-            involved.addAll(Outage.lagging(reports));
+            involved.addAll(Symptoms.lagging(reports));
             add(first, event(first, involved, sentence, details));
         }
+    }
+
+    /** Explains a stall by the links first, because a failed link also makes healthy nodes miss messages. */
+    private String stall(final List<Observation> reports, final HostNames then) {
+        final Observation first = reports.getFirst();
+        final List<Observation> evidence = new ArrayList<>(reports);
+        linkChanges.stream()
+                .filter(one -> one.orderMs >= first.orderMs - first.stoppedMs())
+                .filter(one -> LinkFaults.onsetMs(one) <= first.orderMs + LinkFaults.DETECTION_MS)
+                .forEach(evidence::add);
+        final Optional<String> links = new LinkFaults(evidence).clause(then);
+        final List<String> causes = new ArrayList<>(links.stream().toList());
+        causes.addAll(Symptoms.ownFaults(reports, then));
+        if (causes.isEmpty()) {
+            causes.add(Symptoms.lagClause(reports, then).orElse("the token was late on " + then.of(nodes(reports))));
+        }
+        return HostNames.and(causes) + "; members and quorum did not change; service stopped for "
+                + Observation.duration(first.stoppedMs())
+                + (links.isPresent() ? "" : Symptoms.onLagging(reports, then));
+    }
+
+    /** Adds an event for each occasion on which links failed, and for each on which some of those recovered. */
+    private void addLinkChanges() {
+        final Set<LinkFaults.Path> faulty = new HashSet<>();
+        for (int from = 0, to = 0; from < linkChanges.size(); from = to) {
+            long endMs = linkChanges.get(from).orderMs;
+            while (to < linkChanges.size() && LinkFaults.onsetMs(linkChanges.get(to)) <= endMs + SAME_MS) {
+                endMs = Math.max(endMs, linkChanges.get(to++).orderMs);
+            }
+            final List<Observation> occasion = linkChanges.subList(from, to);
+            final HostNames then = namesAt(occasion.getFirst());
+            final LinkFaults faults = new LinkFaults(occasion);
+            faulty.addAll(faults.faulty());
+            faults.clause(then)
+                    .ifPresent(clause ->
+                            addLinkEvent(occasion.getFirst(), faults.faulty(), clause + faults.consequence()));
+            final Set<LinkFaults.Path> recovered = recovered(occasion);
+            recovered.retainAll(faulty);
+            faulty.removeAll(recovered);
+            LinkFaults.byLink(recovered)
+                    .forEach(same ->
+                            addLinkEvent(occasion.getLast(), same, LinkFaults.describe(same, "recovered", then)));
+        }
+    }
+
+    /** Returns the links that were up after an occasion, by the last report about each. */
+    private static Set<LinkFaults.Path> recovered(final List<Observation> occasion) {
+        final Set<LinkFaults.Path> up = new HashSet<>();
+        for (final Observation one : occasion) {
+            LinkFaults.paths(List.of(one), UP_LINKS).forEach(path -> up.add(path.undirected()));
+            LinkFaults.paths(List.of(one), DOWN_LINKS).forEach(path -> up.remove(path.undirected()));
+            LinkFaults.paths(List.of(one), DEGRADED_LINKS).forEach(path -> up.remove(path.undirected()));
+        }
+        return up;
+    }
+
+    private void addLinkEvent(final Observation by, final Collection<LinkFaults.Path> paths, final String sentence) {
+        final Instant at = Instant.ofEpochMilli(by.clockMs - by.entry.number(SILENT));
+        final Set<Integer> involved = new TreeSet<>(LinkFaults.ends(paths));
+        events.add(new Dated(
+                by, LinkFaults.onsetMs(by), new Event(by.entry.text(RING), at, involved, sentence + '.', List.of())));
     }
 
     private static String voteChange(final List<Observation> reports, final String who) {

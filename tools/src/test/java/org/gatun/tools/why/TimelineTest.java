@@ -57,8 +57,8 @@ final class TimelineTest {
 
     @Test
     void shouldTellDeadHostOnce() {
-        record(1, WITHOUT_3 + "; down-links link 0 to node 3");
-        record(2, WITHOUT_3 + "; down-links link 0 to node 3");
+        record(1, WITHOUT_3 + "; down-links 0:3");
+        record(2, WITHOUT_3 + "; down-links 0:3");
         assertEvents(
                 "10 contact was lost with gamma (host, engine or network failure); alpha and beta kept quorum; service stopped for 7.0 s.");
         assertEquals(
@@ -182,17 +182,54 @@ final class TimelineTest {
                 "20 the token stopped reaching alpha; no new ring has decided on quorum yet; service stopped for 5.0 s so far.");
     }
 
+    /** The stall ends before the links time out, and the member that lacks a message is a healthy one. */
     @Test
-    void shouldNameLinkThatBothEndsFoundDownInAStall() {
-        final String deadSwitch = "stall; at 12000; ring 1.8; stopped 2000; down-links link 0 to node";
-        final String cable = "stall; at 22000; ring 1.8; stopped 2000; down-links link 1 to node";
+    void shouldExplainAStallByTheCableThatFailedBeforeIt() {
+        final String stall = "stall; at 11500; ring 1.8; stopped 1200; lagging 3";
+        final String down = "link; at 12500; ring 1.8; silent 2500; down-links ";
+        final String up = "link; at 50000; ring 1.8; up-links ";
+        record(1, stall, down + "0:2; used-links 1:2", up + "0:2; used-links 0:2");
+        record(2, stall, down + "0:1 0:3; used-links 1:1 1:3", up + "0:1 0:3; used-links 0:1 0:3");
+        record(3, stall, down + "0:2; used-links 1:2", up + "0:2; used-links 0:2");
+        final String effect = "; members and quorum did not change; service stopped for 1.2 s.";
+        assertEvents(
+                "10 link 0 of beta was down; traffic used link 1.",
+                "10 link 0 of beta was down" + effect,
+                "50 link 0 of beta recovered.");
+
+        journals.keySet().retainAll(List.of(1));
+        assertEvents(
+                "10 link 0 was down between alpha and beta; traffic used link 1.",
+                "10 link 0 was down between alpha and beta" + effect,
+                "50 link 0 recovered between alpha and beta.");
+    }
+
+    @Test
+    void shouldNotBlameTheLinksOfAPausedNode() {
+        final String stall = "stall; at 13000; ring 1.8; stopped 3000";
         record(
                 1,
-                deadSwitch + "s 2 3",
-                cable + " 3",
-                "stall; at 32000; ring 1.8; stopped 2000; down-links link 0 to node 2");
-        record(2, deadSwitch + "s 1 3", cable + " 3");
-        record(3, deadSwitch + "s 1 2", cable + "s 1 2");
+                "link; at 11900; ring 1.8; silent 1900; down-links 0:2; used-links 1:2",
+                "link; at 12900; ring 1.8; silent 2800; down-links 1:2; used-links 0:2",
+                stall,
+                "link; at 13900; ring 1.8; up-links 0:2 1:2; used-links 0:2");
+        record(2, stall + "; pause 2900");
+        assertEvents("10 beta paused for 2.9 s; members and quorum did not change; service stopped for 3.0 s.");
+    }
+
+    @Test
+    void shouldNotBlameANodeThatNoOtherSawLackAMessage() {
+        record(1, "stall; at 12000; ring 1.8; stopped 2000; lagging 1");
+        assertEvents("10 the token was late on alpha; members and quorum did not change; service stopped for 2.0 s.");
+    }
+
+    @Test
+    void shouldNameLinkThatBothEndsFoundDownInAStall() {
+        final String deadSwitch = "stall; at 12000; ring 1.8; stopped 2000; down-links ";
+        final String cable = "stall; at 22000; ring 1.8; stopped 2000; down-links ";
+        record(1, deadSwitch + "0:2 0:3", cable + "1:3", "stall; at 32000; ring 1.8; stopped 2000; down-links 0:2");
+        record(2, deadSwitch + "0:1 0:3", cable + "1:3");
+        record(3, deadSwitch + "0:1 0:2", cable + "1:1 1:2");
         final String effect = "; members and quorum did not change; service stopped for 2.0 s.";
         assertEvents(
                 "10 link 0 was down between alpha, beta and gamma" + effect,

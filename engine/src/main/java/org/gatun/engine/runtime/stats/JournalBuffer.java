@@ -36,6 +36,7 @@ final class JournalBuffer {
         NODE_LOSS,
         ROUTINE,
         STALL,
+        LINK,
         RELOAD,
         OTHER
     }
@@ -71,12 +72,12 @@ final class JournalBuffer {
     }
 
     private Topic topic(final JournalEntry entry) {
-        final boolean isOutage =
-                hasLostQuorum || entry.denies(QUORUM) && entry.text(WAS).equals("yes");
+        final boolean isOutage = hasLostQuorum || entry.denies(QUORUM) && entry.affirms(WAS);
         hasLostQuorum = isOutage && (!entry.has(QUORUM) || entry.denies(QUORUM));
         final boolean isFault = entry.has(MISSING) || entry.has(EXITED) || entry.kind() == Kind.CRASH;
         return switch (entry.kind()) {
             case STALL -> Topic.STALL;
+            case LINK -> Topic.LINK;
             case RELOAD, REFUSAL -> Topic.RELOAD;
             case FORMER_NAME, DAMAGE -> Topic.OTHER;
             default -> isOutage ? Topic.QUORUM_LOSS : isFault ? Topic.NODE_LOSS : Topic.ROUTINE;

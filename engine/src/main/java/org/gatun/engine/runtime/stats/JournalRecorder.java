@@ -8,16 +8,13 @@ import static org.gatun.engine.service.journal.JournalField.EXITED;
 import static org.gatun.engine.service.journal.JournalField.FAILED_TO_RECEIVE;
 import static org.gatun.engine.service.journal.JournalField.GAP;
 import static org.gatun.engine.service.journal.JournalField.JOINED;
-import static org.gatun.engine.service.journal.JournalField.LAGGING;
 import static org.gatun.engine.service.journal.JournalField.MEMBERS;
 import static org.gatun.engine.service.journal.JournalField.MISSING;
 import static org.gatun.engine.service.journal.JournalField.MISSING_LINKS;
 import static org.gatun.engine.service.journal.JournalField.NODE;
-import static org.gatun.engine.service.journal.JournalField.PAUSE;
 import static org.gatun.engine.service.journal.JournalField.QUORUM;
 import static org.gatun.engine.service.journal.JournalField.RING;
 import static org.gatun.engine.service.journal.JournalField.STEP;
-import static org.gatun.engine.service.journal.JournalField.STOPPED;
 import static org.gatun.engine.service.journal.JournalField.TEXT;
 import static org.gatun.engine.service.journal.JournalField.TOKEN;
 import static org.gatun.engine.service.journal.JournalField.WAS;
@@ -35,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.gatun.engine.config.model.KnetLink;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.TotemParameters;
@@ -45,6 +43,7 @@ import org.gatun.engine.service.journal.JournalField;
 import org.gatun.engine.service.journal.JournalFile;
 import org.gatun.engine.service.journal.NodeIdConflictRecord;
 import org.gatun.engine.service.journal.VoteCount;
+import org.gatun.engine.service.journal.VoteState;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.membership.ReportExchange;
@@ -54,7 +53,7 @@ import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.worker.Agent;
 
 /**
- * Records this node's {@link Journal}. As an agent, it notices stalls, and retries a failed write. Without
+ * Records this node's {@link Journal}. As an agent, it notices stalls and changes of links, and retries a failed write. Without
  * events it does not touch the disk. Confined to the ring thread, except for {@link #onExit}.
  */
 public final class JournalRecorder implements Agent {
@@ -74,8 +73,9 @@ public final class JournalRecorder implements Agent {
     private record Snapshot(
             Map<Integer, String> names, List<JournalEntry> entries, boolean isLoaded, JournalEntry state) {}
 
-    private final KnetLinkStatusSource links;
-    private final StallTracker stalls;
+    private final LinkChangeDetector links;
+    private final StallTracker tokens;
+    private final StallDetector stalls;
     private final Supplier<TotemParameters> parameters;
     private final LongSupplier clockNs;
     private final LongSupplier wallClockMs;
@@ -103,16 +103,8 @@ public final class JournalRecorder implements Agent {
     private JournalEntry change;
 
     private boolean isGathering;
-    private boolean isStalled;
-    private long gatherNs;
-    private long progressNs;
-    private int lagging;
-    private long workNs;
-    private long checkedStallNs;
-    private long pauseMs;
-    private long pauseEndNs;
     private String missingLinks = "";
-    private String downLinks = "";
+    private List<KnetLink> downLinks = List.of();
 
     /**
      * Creates a journal in memory, and records the start.
@@ -126,14 +118,14 @@ public final class JournalRecorder implements Agent {
             final Supplier<TotemParameters> parameters,
             final LongSupplier clockNs,
             final LongSupplier wallClockMs) {
-        this.links = links;
-        this.stalls = stalls;
+        tokens = stalls;
         this.parameters = parameters;
         this.clockNs = clockNs;
         this.wallClockMs = wallClockMs;
         startNs = clockNs.getAsLong();
         startMs = wallClockMs.getAsLong();
-        workNs = startNs;
+        this.links = new LinkChangeDetector(links, startNs);
+        this.stalls = new StallDetector(stalls, parameters, startNs);
         add(entry(Kind.START));
     }
 
@@ -256,16 +248,13 @@ public final class JournalRecorder implements Agent {
         final long nowNs = clockNs.getAsLong();
         if (change == null) {
             checkProgress(nowNs);
-            gatherNs = nowNs;
-            progressNs = members.isEmpty() ? nowNs : stalls.progressNs();
+            stalls.onGather(members.isEmpty() ? nowNs : tokens.progressNs(), nowNs);
             final int timeoutMs = parameters.get().tokenLossMs();
-            // A pause is no cause if the ring has worked since. A token that was queued meanwhile does not show that.
-            pauseMs = progressNs - pauseEndNs < stallNs() ? pauseMs : 0;
             findDownLinks();
             change = new JournalEntry(Kind.FORMED)
                     .with(BEFORE, settled.text(RING))
                     .with(TOKEN, reason == GatherReason.TOKEN_LOST_IN_OPERATIONAL ? timeoutMs : 0);
-            if (isStalled) {
+            if (stalls.isStalled()) {
                 publish();
             }
         }
@@ -288,9 +277,8 @@ public final class JournalRecorder implements Agent {
     }
 
     void onPause(final long ms) {
-        pauseMs = change == null ? ms : Math.max(pauseMs, ms);
-        pauseEndNs = clockNs.getAsLong();
-        if (isStalled) {
+        stalls.onPause(ms, clockNs.getAsLong());
+        if (stalls.isStalled()) {
             publish();
         }
     }
@@ -325,9 +313,12 @@ public final class JournalRecorder implements Agent {
                 change = change.with(how, nodes);
             }
             final ExitReason reason = exitReasons.remove(nodeId);
-            if (reason != null && progressNs - reason.atNs < REASON_NS) {
+            if (reason != null && stalls.progressNs() - reason.atNs < REASON_NS) {
                 buffer.add(entry(Kind.PEER_EXIT).with(NODE, List.of(nodeId)).with(TEXT, reason.text));
             }
+        }
+        if (change.has(MISSING)) {
+            stalls.onNodeMissing();
         }
         ring = id;
         members = list(newMembers);
@@ -348,23 +339,22 @@ public final class JournalRecorder implements Agent {
         if (change != null && !isGathering && (votes == null || votes.ring().equals(ring))) {
             final JournalEntry formed = interrupted(timed(change));
             change = null;
-            isStalled = false;
-            pauseMs = 0;
-            downLinks = "";
-            stalls.takeLongestNs();
-            lagging = 0;
+            downLinks = List.of();
+            stalls.onSynchronised();
             settle(formed);
         }
     }
 
     private void settle(final JournalEntry entry) {
-        settled = (votes == null ? entry.with(QUORUM, "none") : votes.addTo(entry)).with(WAS, settled.text(QUORUM));
+        settled = (votes == null ? entry.with(QUORUM, VoteState.NONE) : votes.addTo(entry))
+                .with(WAS, settled.state(QUORUM));
         add(settled);
     }
 
     @Override
     public int doWork(final long nowNs) {
         checkProgress(nowNs);
+        links.poll(members, nowNs).ifPresent(changed -> add(inRing(changed)));
         if (isLoaded && nowNs - savedNs >= RETRY_NS && !problem().isEmpty()) {
             save();
         }
@@ -373,75 +363,48 @@ public final class JournalRecorder implements Agent {
 
     /** Records a stall that has ended, and saves the beginning of one at once, since a watchdog may reset the host. */
     private void checkProgress(final long nowNs) {
-        // The ring reports only pauses of more than half the token timeout.
-        final long lateMs = (nowNs - workNs - MAX_SLEEP_NS) / NANOS_PER_MS;
-        if (lateMs > SECOND_MS && !members.isEmpty() && (pauseMs == 0 || nowNs - pauseEndNs > MAX_SLEEP_NS)) {
-            onPause(lateMs);
-        }
-        workNs = nowNs;
+        final long pauseMs = stalls.takeUnreportedPauseMs(nowNs);
         if (members.isEmpty()) {
             return;
         }
-        final boolean wasStalled = isStalled;
-        // A reload may have shortened the hold since the last check.
-        final long limitNs = Math.max(checkedStallNs, stallNs());
-        checkedStallNs = stallNs();
-        isStalled = nowNs - stopNs() > limitNs;
-        final int wasLagging = lagging;
-        if (change == null) {
-            lagging = isStalled ? stalls.laggingMember(nowNs) : 0;
+        if (pauseMs > 0) {
+            onPause(pauseMs);
         }
-        final long gapNs = stalls.takeLongestNs();
-        if (change == null && gapNs > limitNs) {
-            final long agoNs = nowNs - stalls.longestEndNs();
-            add(entry(Kind.STALL)
-                    .with(AT, wallClockMs.getAsLong() - agoNs / NANOS_PER_MS)
-                    .with(STOPPED, gapNs / NANOS_PER_MS)
-                    .with(LAGGING, listUnlessZero(stalls.longestLaggingMember()))
-                    .with(PAUSE, nowNs - pauseEndNs < agoNs + gapNs ? Math.min(pauseMs, gapNs / NANOS_PER_MS) : 0)
-                    .with(DOWN_LINKS, downLinks));
-            downLinks = "";
-        } else if (isStalled && change == null && findDownLinks() || isStalled != wasStalled || lagging != wasLagging) {
+        final boolean hasChanged = stalls.update(nowNs);
+        final StallDetector.Ended ended = stalls.takeEnded(nowNs).orElse(null);
+        if (ended != null) {
+            add(inRing(ended.entry())
+                    .with(AT, wallClockMs.getAsLong() - ended.agoMs())
+                    .withLinks(DOWN_LINKS, downLinks));
+            downLinks = List.of();
+        } else if ((stalls.isStalled() && change == null && findDownLinks()) || hasChanged) {
             publish();
         }
     }
 
     /** Returns whether the links that are down have changed. */
     private boolean findDownLinks() {
-        final String before = downLinks;
-        downLinks = links == null ? "" : KnetStatistics.downLinks(links, members);
+        final List<KnetLink> before = downLinks;
+        downLinks = links.downLinks(members);
         return !downLinks.equals(before);
-    }
-
-    /** Returns the time without progress that counts as a stall. An idle ring holds its token for less. */
-    private long stallNs() {
-        final TotemParameters timers = parameters.get();
-        return NANOS_PER_MS * Math.max(3L * timers.hold() / 2, Math.min(timers.token() / 2, SECOND_MS));
-    }
-
-    /** Returns when the ring last worked. Before an announced change, its token may merely have been idle. */
-    private long stopNs() {
-        if (change == null) {
-            return stalls.progressNs();
-        }
-        return change.has(MISSING) || gatherNs - progressNs > stallNs() ? progressNs : gatherNs;
     }
 
     private JournalEntry state() {
         final JournalEntry now = entry(Kind.NOW);
-        return isStalled ? interrupted(now).with(TOKEN, change == null ? 0 : change.number(TOKEN)) : now;
+        return stalls.isStalled() ? interrupted(now).with(TOKEN, change == null ? 0 : change.number(TOKEN)) : now;
     }
 
     /** Adds the length and the symptoms of the present interruption. */
     private JournalEntry interrupted(final JournalEntry entry) {
-        return entry.with(STOPPED, (clockNs.getAsLong() - stopNs()) / NANOS_PER_MS)
-                .with(LAGGING, listUnlessZero(lagging))
-                .with(PAUSE, change != null || pauseEndNs - stopNs() > 0 ? pauseMs : 0)
-                .with(DOWN_LINKS, downLinks);
+        return stalls.addTo(entry, clockNs.getAsLong()).withLinks(DOWN_LINKS, downLinks);
     }
 
     private JournalEntry entry(final Kind kind) {
-        return timed(new JournalEntry(kind)).with(RING, settled.text(RING));
+        return inRing(new JournalEntry(kind));
+    }
+
+    private JournalEntry inRing(final JournalEntry entry) {
+        return timed(entry).with(RING, settled.text(RING));
     }
 
     private JournalEntry timed(final JournalEntry entry) {
@@ -452,10 +415,6 @@ public final class JournalRecorder implements Agent {
 
     private static List<Integer> list(final int[] nodes) {
         return Arrays.stream(nodes).boxed().toList();
-    }
-
-    private static List<Integer> listUnlessZero(final int nodeId) {
-        return nodeId == 0 ? List.of() : List.of(nodeId);
     }
 
     private void add(final JournalEntry entry) {

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.config.model.KnetLink;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkReport;
 import org.gatun.engine.worker.Agent;
@@ -84,22 +84,6 @@ public final class KnetStatistics implements Agent {
         return StatisticsMap.join(links.all().stream()
                 .filter(link -> link.nodeId() != localNodeId)
                 .map(link -> LinkReport.of(link, links.isRated(link), name -> links.statistic(link, name))));
-    }
-
-    /** Describes the links to the given nodes that are down, as in {@code link 0 to nodes 2 3 and link 1 to node 3}. */
-    static String downLinks(final KnetLinkStatusSource links, final List<Integer> nodes) {
-        final Map<Integer, List<String>> down = new TreeMap<>();
-        for (final KnetLink link : links.all()) {
-            // A link that has just come up stays connected for several ping timeouts.
-            final boolean isOverdue = links.isRated(link) && links.statistic(link, "overdue") != 0;
-            if (nodes.contains(link.nodeId()) && (isOverdue || links.statistic(link, "connected") == 0)) {
-                down.computeIfAbsent(link.link(), _ -> new ArrayList<>()).add(Integer.toString(link.nodeId()));
-            }
-        }
-        return down.entrySet().stream()
-                .map(link -> "link " + link.getKey() + (link.getValue().size() == 1 ? " to node " : " to nodes ")
-                        + String.join(" ", link.getValue()))
-                .collect(Collectors.joining(" and "));
     }
 
     @Override

@@ -6,12 +6,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.StringJoiner;
+import org.gatun.engine.config.model.KnetLink;
 
 /**
  * One observation of one node. Its text is the kind and then the fields, in printable ASCII: {@code formed; at
- * 1700000000000; ring 1.2c; before 1.28; members 1 2; exited 3}. An empty or zero field is omitted. Immutable.
+ * 1700000000000; ring 1.2c; before 1.28; members 1 2; exited 3}. An empty or zero field is omitted. Each is parsed once,
+ * into the type of its {@link JournalField}. Tools only quote {@link JournalField#TEXT}, so its wording may change. Immutable.
  */
 public final class JournalEntry {
     /** The length at which a text field is cut. */
@@ -29,6 +31,8 @@ public final class JournalEntry {
         VOTES,
         /** Delivery resumed after a long time, without a new ring. */
         STALL,
+        /** Links to members have changed their state, or other links to them are in use. */
+        LINK,
         /** The configuration was reloaded. The text has its version, if any. */
         RELOAD,
         /** A reload was refused. The text is the reason. */
@@ -52,14 +56,14 @@ public final class JournalEntry {
     }
 
     private final Kind kind;
-    private final EnumMap<JournalField, String> fields;
+    private final EnumMap<JournalField, Object> fields;
 
     /** Creates an entry without fields. */
     public JournalEntry(final Kind kind) {
         this(kind, new EnumMap<>(JournalField.class));
     }
 
-    private JournalEntry(final Kind kind, final EnumMap<JournalField, String> fields) {
+    private JournalEntry(final Kind kind, final EnumMap<JournalField, Object> fields) {
         this.kind = kind;
         this.fields = fields;
     }
@@ -71,14 +75,15 @@ public final class JournalEntry {
      */
     static Optional<JournalEntry> parse(final String text) {
         final String[] parts = text.split(SEPARATOR, -1);
-        final EnumMap<JournalField, String> fields = new EnumMap<>(JournalField.class);
+        final EnumMap<JournalField, Object> fields = new EnumMap<>(JournalField.class);
         for (final JournalField field : JournalField.values()) {
             for (final String part : parts) {
                 if (part.startsWith(field.label) && part.startsWith(" ", field.label.length())) {
-                    fields.put(field, part.substring(field.label.length() + 1));
-                    if (!field.accepts(fields.get(field))) {
+                    final Object value = field.parse(part.substring(field.label.length() + 1));
+                    if (value == null) {
                         return Optional.empty();
                     }
+                    fields.put(field, value);
                 }
             }
         }
@@ -98,32 +103,47 @@ public final class JournalEntry {
         return fields.containsKey(field);
     }
 
-    /** Returns whether a field has the value {@code no}. */
-    public boolean denies(final JournalField field) {
-        return text(field).equals("no");
+    /** Returns a field about quorum or the quorum device. */
+    public VoteState state(final JournalField field) {
+        return (VoteState) fields.getOrDefault(field, VoteState.UNKNOWN);
     }
 
-    /** Returns a field, or an empty string if it is absent. */
+    /** Returns whether such a field is {@link VoteState#YES}. */
+    public boolean affirms(final JournalField field) {
+        return state(field) == VoteState.YES;
+    }
+
+    /** Returns whether such a field is {@link VoteState#NO}. */
+    public boolean denies(final JournalField field) {
+        return state(field) == VoteState.NO;
+    }
+
+    /** Returns a field as text, or an empty string if it is absent. */
     public String text(final JournalField field) {
-        return fields.getOrDefault(field, "");
+        return JournalField.format(fields.getOrDefault(field, ""));
     }
 
     /** Returns a numeric field, or 0 if it is absent. */
     public long number(final JournalField field) {
-        return has(field) ? Long.parseLong(text(field)) : 0;
+        return (Long) fields.getOrDefault(field, 0L);
     }
 
     /** Returns a new list of the node ids in the given fields. */
     public List<Integer> nodes(final JournalField... lists) {
-        final List<Integer> nodes = new ArrayList<>();
+        return items(Integer.class, lists);
+    }
+
+    /** Returns a new list of the links in the given fields. */
+    public List<KnetLink> links(final JournalField... lists) {
+        return items(KnetLink.class, lists);
+    }
+
+    private <T> List<T> items(final Class<T> type, final JournalField... lists) {
+        final List<T> items = new ArrayList<>();
         for (final JournalField field : lists) {
-            if (has(field)) {
-                for (final String id : text(field).split(" ", -1)) {
-                    nodes.add((int) Long.parseLong(id));
-                }
-            }
+            ((List<?>) fields.getOrDefault(field, List.of())).forEach(item -> items.add(type.cast(item)));
         }
-        return nodes;
+        return items;
     }
 
     /** Returns the nodes that left the previous ring, even if they have joined again. */
@@ -153,21 +173,31 @@ public final class JournalEntry {
 
     /** Returns a copy with a text field, in which separators and unprintable characters are replaced. */
     public JournalEntry with(final JournalField field, final String text) {
-        return put(field, sanitize(text));
+        return put(field, text.isEmpty() ? null : sanitize(text));
     }
 
     /** Returns a copy with a numeric field. */
     public JournalEntry with(final JournalField field, final long number) {
-        return put(field, number == 0 ? "" : Long.toString(number));
+        return put(field, number == 0 ? null : number);
     }
 
     /** Returns a copy with a field of node ids. */
     public JournalEntry with(final JournalField field, final Collection<Integer> nodes) {
-        final StringJoiner ids = new StringJoiner(" ");
-        for (final int id : nodes) {
-            ids.add(Integer.toUnsignedString(id));
-        }
-        return put(field, ids.toString());
+        return put(field, nodes.isEmpty() ? null : List.copyOf(nodes));
+    }
+
+    /** Returns a copy with a field about quorum or the quorum device. */
+    public JournalEntry with(final JournalField field, final VoteState state) {
+        return put(field, state == VoteState.UNKNOWN ? null : state);
+    }
+
+    /** Returns a copy with a field of links, of which it keeps the first 32. */
+    public JournalEntry withLinks(final JournalField field, final List<KnetLink> links) {
+        return put(
+                field,
+                links.isEmpty()
+                        ? null
+                        : links.stream().limit(JournalField.LINKS_MAX).toList());
     }
 
     /** Returns text as a field would hold it. */
@@ -180,12 +210,13 @@ public final class JournalEntry {
         return new String(chars);
     }
 
-    private JournalEntry put(final JournalField field, final String value) {
-        if (value.equals(text(field))) {
+    /** Returns a copy with a value, or without the field if that is {@code null}. */
+    private JournalEntry put(final JournalField field, final Object value) {
+        if (Objects.equals(value, fields.get(field))) {
             return this;
         }
-        final EnumMap<JournalField, String> copy = new EnumMap<>(fields);
-        if (value.isEmpty()) {
+        final EnumMap<JournalField, Object> copy = new EnumMap<>(fields);
+        if (value == null) {
             copy.remove(field);
         } else {
             copy.put(field, value);
@@ -196,8 +227,11 @@ public final class JournalEntry {
     @Override
     public String toString() {
         final StringBuilder text = new StringBuilder(kind.label);
-        for (final Map.Entry<JournalField, String> field : fields.entrySet()) {
-            text.append(SEPARATOR).append(field.getKey().label).append(' ').append(field.getValue());
+        for (final Map.Entry<JournalField, Object> field : fields.entrySet()) {
+            text.append(SEPARATOR)
+                    .append(field.getKey().label)
+                    .append(' ')
+                    .append(JournalField.format(field.getValue()));
         }
         return text.toString();
     }

@@ -46,10 +46,16 @@ public record VoteCount(RingId ring, boolean isQuorate, int votes, int expected,
 
     /** Returns a copy of the entry with this count. */
     public JournalEntry addTo(final JournalEntry entry) {
-        return entry.with(JournalField.QUORUM, isQuorate ? "yes" : "no")
+        return entry.with(JournalField.QUORUM, isQuorate ? VoteState.YES : VoteState.NO)
                 .with(JournalField.VOTES, votes)
                 .with(JournalField.EXPECTED, expected)
                 .with(JournalField.NEEDED, needed)
-                .with(JournalField.DEVICE, device == Device.NONE ? "" : device == Device.VOTING ? "yes" : "no");
+                .with(
+                        JournalField.DEVICE,
+                        switch (device) {
+                            case NONE -> VoteState.UNKNOWN;
+                            case VOTING -> VoteState.YES;
+                            default -> VoteState.NO;
+                        });
     }
 }

@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.model.IpAddressFormatter;
-import org.gatun.engine.transport.KnetLink;
+import org.gatun.engine.config.model.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkState;
 import org.gatun.engine.transport.knet.crypto.KeyRing;
@@ -62,12 +62,8 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
     }
 
     private PeerLink find(final KnetLink link) {
-        for (final PeerLink candidate : table.links()) {
-            if (candidate.peer.nodeId == link.nodeId() && candidate.number() == link.link()) {
-                return candidate;
-            }
-        }
-        return null;
+        final KnetPeer peer = table.peer(link.nodeId());
+        return peer == null ? null : peer.link(link.link());
     }
 
     @Override

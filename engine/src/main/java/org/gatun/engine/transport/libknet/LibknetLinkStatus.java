@@ -2,7 +2,7 @@ package org.gatun.engine.transport.libknet;
 
 import java.lang.foreign.Arena;
 import java.util.List;
-import org.gatun.engine.transport.KnetLink;
+import org.gatun.engine.config.model.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkState;
 import org.gatun.natives.knet.KnetHandle;

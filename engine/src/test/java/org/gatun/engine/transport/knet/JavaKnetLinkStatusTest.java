@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.List;
-import org.gatun.engine.transport.KnetLink;
+import org.gatun.engine.config.model.KnetLink;
 import org.gatun.engine.transport.knet.link.LinkCounters;
 import org.gatun.engine.transport.knet.link.LinkTable;
 import org.gatun.engine.transport.libknet.KnetNode;

@@ -145,8 +145,8 @@ public final class LinkHealth {
     }
 
     /**
-     * Returns a statistic by its libknet name, or {@code loss_percent} or {@code overdue}. Latencies are ping round-trip
-     * times in microseconds.
+     * Returns a statistic by its libknet name, or {@code loss_percent}, {@code overdue} or {@code last_pong_ns}, which is
+     * a clock value. Latencies are ping round-trip times in microseconds.
      */
     public long statistic(final String name) {
         return switch (name) {
@@ -156,6 +156,7 @@ public final class LinkHealth {
             case "latency_samples" -> samples;
             // The latest ping may still be in flight.
             case "loss_percent" -> Math.ceilDiv(100 * Long.bitCount(unanswered >>> 1), Math.max(1, recentPings - 1));
+            case "last_pong_ns" -> pongNs;
             case "overdue" -> state == State.OVERDUE ? 1 : 0;
             case "up_count" -> ups;
             case "down_count" -> downs;

@@ -1,4 +1,4 @@
-package org.gatun.engine.transport;
+package org.gatun.engine.config.model;
 
 import java.util.Comparator;
 

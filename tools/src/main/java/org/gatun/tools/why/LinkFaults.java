@@ -1,0 +1,123 @@
+package org.gatun.tools.why;
+
+import static org.gatun.engine.service.journal.JournalField.DEGRADED_LINKS;
+import static org.gatun.engine.service.journal.JournalField.DOWN_LINKS;
+import static org.gatun.engine.service.journal.JournalField.SILENT;
+import static org.gatun.engine.service.journal.JournalField.USED_LINKS;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.gatun.engine.service.journal.JournalField;
+
+/**
+ * Decides which links the entries of one occasion show to be faulty. A silent link alone is no evidence, because its peer may
+ * have been paused or dead. The other end must have found it silent too, or another link to that peer must have worked. A link
+ * is degraded only by comparison with its own replies, so that is evidence by itself. Immutable.
+ */
+final class LinkFaults {
+    /** A node looks at its links once a second, and needs up to another to rate them. */
+    static final long DETECTION_MS = 2000;
+
+    /** A link from one node to another. */
+    record Path(int link, int from, int to) {
+        /** Returns the same value for both ends. */
+        Path undirected() {
+            return new Path(link, Math.min(from, to), Math.max(from, to));
+        }
+    }
+
+    private final Set<Path> silent;
+    private final Set<Path> used;
+    private final Set<Path> down = new HashSet<>();
+    private final Set<Path> faulty = new HashSet<>();
+
+    LinkFaults(final List<Observation> reports) {
+        silent = paths(reports, DOWN_LINKS);
+        used = paths(reports, USED_LINKS);
+        for (final Path path : silent) {
+            if (silent.contains(new Path(path.link, path.to, path.from))
+                    || !alternativesTo(path).isEmpty()) {
+                down.add(path.undirected());
+            }
+        }
+        faulty.addAll(down);
+        paths(reports, DEGRADED_LINKS).forEach(path -> faulty.add(path.undirected()));
+    }
+
+    /** Returns the earliest time at which the change of an entry about links may have happened. */
+    static long onsetMs(final Observation change) {
+        return change.orderMs - change.entry.number(SILENT);
+    }
+
+    static Set<Path> paths(final List<Observation> reports, final JournalField field) {
+        return reports.stream()
+                .flatMap(one ->
+                        one.entry.links(field).stream().map(link -> new Path(link.link(), one.node, link.nodeId())))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the numbers of the other links to the same peer that were in use, and never silent. */
+    private List<Integer> alternativesTo(final Path path) {
+        return used.stream()
+                .filter(other -> other.undirected().equals(new Path(other.link, path.from, path.to).undirected()))
+                .filter(other -> other.link != path.link && !silent.contains(other))
+                .map(Path::link)
+                .toList();
+    }
+
+    /** Returns the faulty links, each {@link Path#undirected}. */
+    Set<Path> faulty() {
+        return Set.copyOf(faulty);
+    }
+
+    /** Returns a clause such as {@code link 0 of beta was down}, if any link was faulty. */
+    Optional<String> clause(final HostNames names) {
+        final List<String> clauses = new ArrayList<>();
+        byLink(faulty)
+                .forEach(same -> clauses.add(describe(
+                        same, same.stream().anyMatch(down::contains) ? "was down" : "lost or delayed packets", names)));
+        return clauses.isEmpty() ? Optional.empty() : Optional.of(HostNames.and(clauses));
+    }
+
+    /** Returns a clause such as {@code ; traffic used link 1}, or an empty string if no other link was left. */
+    String consequence() {
+        final List<String> links = faulty.stream()
+                .flatMap(path -> alternativesTo(path).stream())
+                .distinct()
+                .sorted()
+                .map(link -> "link " + link)
+                .toList();
+        return links.isEmpty() ? "" : "; traffic used " + HostNames.and(links);
+    }
+
+    /** Groups paths by their link numbers, in ascending order. */
+    static Collection<List<Path>> byLink(final Set<Path> paths) {
+        return new TreeMap<>(Timeline.group(List.copyOf(paths), Path::link)).values();
+    }
+
+    /** Describes undirected paths of one link number. A node that is an end of all has lost its own cable or port. */
+    static String describe(final List<Path> paths, final String predicate, final HostNames names) {
+        final List<Integer> ends = ends(paths);
+        final List<Integer> common = ends.stream()
+                .filter(node -> paths.stream().allMatch(path -> path.from == node || path.to == node))
+                .toList();
+        return "link " + paths.getFirst().link
+                + (common.size() == 1
+                        ? " of " + names.of(common) + ' ' + predicate
+                        : ' ' + predicate + " between " + names.of(ends));
+    }
+
+    /** Returns the nodes at the ends of paths, each once. */
+    static List<Integer> ends(final Collection<Path> paths) {
+        return paths.stream()
+                .flatMap(path -> List.of(path.from, path.to).stream())
+                .distinct()
+                .toList();
+    }
+}
