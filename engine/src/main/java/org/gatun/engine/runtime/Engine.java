@@ -44,6 +44,7 @@ import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingProgress;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.srp.SingleRing;
+import org.gatun.engine.totem.srp.state.MissedMessages;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.KeyRotation;
@@ -202,6 +203,8 @@ public final class Engine implements EngineControl {
                     new JournalWriter(new JournalFile(process.stateDirectory(), nodeId), disk, System::nanoTime));
         }
         housekeeping.add(journal);
+        housekeeping.add(new PeriodicAgent(
+                MissedMessages.PERIOD_NS, () -> ringCounters.missed.endPeriod(ring.ringId(), ring.members())));
         if (process.isDaemon()) {
             final BlockingTaskExecutor queries = background("arbiter-monitor");
             housekeeping.add(new PeriodicAgent(

@@ -34,6 +34,8 @@ public final class HealthReport {
     public static final String ARBITER = "stats.engine.arbiter_connection";
     /** The statistic with the reason why the journal cannot be saved, or an empty string. */
     public static final String JOURNAL_FAILURE = "stats.engine.journal_failure";
+    /** The statistic with the result of {@code MissedMessages.report}. */
+    public static final String MISSED = "stats.engine.missed_messages";
     /** The prefix of the keys that replicas write to the configuration map. */
     public static final String REPLICAS = "replica.";
     /** The statistics in a report. */
@@ -45,6 +47,7 @@ public final class HealthReport {
             OBSERVED,
             ARBITER,
             JOURNAL_FAILURE,
+            MISSED,
             "stats.engine.crypto_change_pending",
             "stats.engine.send_failures",
             "stats.engine.rejected_sources",

@@ -12,19 +12,26 @@ import org.gatun.engine.config.model.KnetLink;
  * @param nodeId the node at the other end
  * @param rttUs the round-trip time in microseconds, or {@link #NONE} if the link is down
  * @param lossPercent the share of recent pings without a reply, or {@link #NONE} if the link is down or uses libknet
+ * @param lostBytes the length of the packets that a degraded link loses on their way to the other end, if full pings have shown
+ *     that; otherwise 0
  */
-public record LinkReport(int nodeId, int number, State state, long rttUs, long lossPercent) {
+public record LinkReport(int nodeId, int number, State state, long rttUs, long lossPercent, long lostBytes) {
     /** The value of a figure that was not measured. */
     public static final long NONE = -1;
 
     private static final Pattern TEXT =
-            Pattern.compile("\\b(\\d{1,5}):([0-7]):(UP|DEGRADED|DOWN):(-1|\\d{1,10}):(-1|\\d{1,3})\\b");
+            Pattern.compile("\\b(\\d{1,5}):([0-7]):(UP|DEGRADED|DOWN):(-1|\\d{1,10}):(-1|\\d{1,3})(?::(\\d{1,5}))?\\b");
 
     /** The states of a link, the best first. */
     public enum State {
         UP,
         DEGRADED,
         DOWN
+    }
+
+    /** Creates the report of a link that is not known to lose long packets. */
+    public LinkReport(final int nodeId, final int number, final State state, final long rttUs, final long lossPercent) {
+        this(nodeId, number, state, rttUs, lossPercent, 0);
     }
 
     /**
@@ -39,7 +46,14 @@ public record LinkReport(int nodeId, int number, State state, long rttUs, long l
         if (isRated && statistics.applyAsLong("degraded") != 0) {
             final LinkDegradation finding = LinkDegradation.of(statistics);
             final long loss = Math.ceilDiv(100 * finding.unanswered(), Math.max(1, finding.pings()));
-            return new LinkReport(link.nodeId(), link.link(), State.DEGRADED, finding.rttUs(), loss);
+            final boolean isOutbound = finding.unanswered() > 2 * finding.lostInbound();
+            return new LinkReport(
+                    link.nodeId(),
+                    link.link(),
+                    State.DEGRADED,
+                    finding.rttUs(),
+                    loss,
+                    isOutbound ? finding.packetBytes() : 0);
         }
         return new LinkReport(
                 link.nodeId(),
@@ -58,12 +72,14 @@ public record LinkReport(int nodeId, int number, State state, long rttUs, long l
                         Integer.parseInt(found.group(2)),
                         State.valueOf(found.group(3)),
                         Long.parseLong(found.group(4)),
-                        Long.parseLong(found.group(5))))
+                        Long.parseLong(found.group(5)),
+                        found.group(6) == null ? 0 : Long.parseLong(found.group(6))))
                 .toList();
     }
 
     @Override
     public String toString() {
-        return nodeId + ":" + number + ':' + state + ':' + rttUs + ':' + lossPercent;
+        return nodeId + ":" + number + ':' + state + ':' + rttUs + ':' + lossPercent
+                + (lostBytes == 0 ? "" : ":" + lostBytes);
     }
 }

@@ -213,6 +213,11 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
         return statistics.get("stats." + key).asLong();
     }
 
+    /** Returns the statistic with this full name, which is a string. */
+    public String textStatistic(final String name) {
+        return statistics.get(name).asString();
+    }
+
     public void clearStatistics() {
         statistics.set("stats.clear.totem");
     }

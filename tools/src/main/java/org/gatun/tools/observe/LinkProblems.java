@@ -43,8 +43,27 @@ public final class LinkProblems {
         addSuspects(disconnected);
         matrix.numbers().forEach(number -> check(number, State.DOWN, "link-down", ""));
         matrix.numbers()
-                .forEach(number ->
-                        check(number, State.DEGRADED, "link-degraded", ". Repair it, or move other traffic off it"));
+                .forEach(number -> check(
+                        number,
+                        State.DEGRADED,
+                        "link-degraded",
+                        direction(number) + ". Repair it, or move other traffic off it"));
+    }
+
+    /** Names the senders and receivers between which a link loses long packets, if it does. */
+    private String direction(final int number) {
+        final List<Entry> lossy = matrix.entries()
+                .filter(entry -> entry.link().number() == number && entry.link().lostBytes() > 0)
+                .toList();
+        return lossy.isEmpty()
+                ? ""
+                : ": it loses packets of " + lossy.getFirst().link().lostBytes() + " bytes from "
+                        + state.labels(
+                                lossy.stream().map(Entry::from).distinct().toList()) + " to "
+                        + state.labels(lossy.stream()
+                                .map(entry -> entry.link().nodeId())
+                                .distinct()
+                                .toList());
     }
 
     List<Problem> problems() {

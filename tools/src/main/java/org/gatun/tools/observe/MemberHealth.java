@@ -7,9 +7,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.client.CmapValue;
 import org.gatun.engine.config.model.ConfigSummary;
@@ -27,6 +31,8 @@ import org.gatun.tools.text.TerminalText;
  * member. A missing report is a problem too, so no member counts as healthy without evidence. Not thread-safe.
  */
 final class MemberHealth {
+    private static final Pattern LOSS = Pattern.compile("(\\d{1,10}):(\\d{1,3})");
+
     private final EngineState state;
     private final LinkMatrix matrix;
     /** The keys of each member, the local one first. */
@@ -59,6 +65,7 @@ final class MemberHealth {
         health.checkProgress();
         health.checkReplies();
         health.checkSending();
+        health.checkLosses();
         health.checkRejections();
         health.checkChanges();
         health.checkJournals();
@@ -123,6 +130,32 @@ final class MemberHealth {
             final String host = first == state.localNodeId() ? "this host" : state.label(first);
             warn("cannot-send", host + " cannot send to " + text(first, key), nodes);
         }
+    }
+
+    /** Names the members between which messages keep being retransmitted, unless a faulty link explains that. */
+    private void checkLosses() {
+        final SortedSet<Integer> senders = new TreeSet<>(Integer::compareUnsigned);
+        final SortedSet<Integer> receivers = new TreeSet<>(Integer::compareUnsigned);
+        long percent = 0;
+        for (final int receiver : reports.keySet()) {
+            for (final MatchResult loss :
+                    LOSS.matcher(text(receiver, HealthReport.MISSED)).results().toList()) {
+                final int sender = (int) number(loss.group(1));
+                if (state.members().contains(sender)
+                        && matrix.links(sender, receiver).stream()
+                                .allMatch(link -> link.state() == LinkReport.State.UP)) {
+                    senders.add(sender);
+                    receivers.add(receiver);
+                    percent = Math.max(percent, number(loss.group(2)));
+                }
+            }
+        }
+        warn(
+                "messages-lost",
+                "up to " + percent + " % of the messages from " + state.labels(List.copyOf(senders)) + " to "
+                        + state.labels(List.copyOf(receivers))
+                        + " are lost and retransmitted. Check their ports, cables and MTU, and the network's load",
+                Stream.concat(senders.stream(), receivers.stream()).distinct().toList());
     }
 
     private boolean isCutOff(final int member, final int peer) {

@@ -232,6 +232,26 @@ class ClusterHealthTest {
     }
 
     @Test
+    void shouldNameTheSenderAndTheReceiversOfLostMessages() {
+        reportHealth(3, "stats.engine.missed_messages=2%3A14");
+        reportHealth(4, "stats.engine.missed_messages=2%3A9+99%3A50");
+        assertProblems(
+                1,
+                "WARNING: up to 14 % of the messages from n2 (2) to n3 (3), n4 (4) are lost and retransmitted. "
+                        + "Check their ports, cables and MTU, and the network's load");
+    }
+
+    @Test
+    void shouldNameTheLinkThatLosesLongPacketsInsteadOfItsRetransmissions() {
+        reportHealth(3, "stats.engine.missed_messages=2%3A14");
+        state.statistics().put(MemberReport.LINKS.key(2), CmapValue.ofString("3:0:DEGRADED:90:16:1500 3:1:UP:90:0"));
+        assertProblems(
+                1,
+                "WARNING: link 0 is DEGRADED between n2 (2) and n3 (3): it loses packets of 1500 bytes from n2 (2) to "
+                        + "n3 (3). Repair it, or move other traffic off it");
+    }
+
+    @Test
     void shouldReportUnsavedJournalOfAnotherMember() {
         reportHealth(2, "stats.engine.journal_failure=full");
         assertProblems(

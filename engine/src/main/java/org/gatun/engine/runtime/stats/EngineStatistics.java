@@ -51,6 +51,7 @@ public record EngineStatistics(StatisticsMap map) {
         u64(HealthReport.LONGEST_GAP, ring.tokenGaps::longestMs);
         u64(HealthReport.LONGEST_STALL, ring.tokenGaps::longestStallMs);
         u64(HealthReport.OBSERVED, ring.tokenGaps::observedMs);
+        map.add(HealthReport.MISSED, () -> ConfigValue.ofString(ring.missed.report()));
         u64("stats.engine.slow_cycles", cycles::slowCycles);
         u64("stats.engine.token_early_retransmits", () -> ring.tokenEarlyRetx);
         u64("stats.engine.unicasts_dropped", () -> ring.unicastsDropped);

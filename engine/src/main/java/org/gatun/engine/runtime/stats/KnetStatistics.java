@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.model.KnetLink;
@@ -50,6 +49,7 @@ public final class KnetStatistics implements Agent {
             "degraded_unanswered",
             "degraded_lost_outbound",
             "degraded_lost_inbound",
+            "degraded_packet_bytes",
             "degraded_rtt_us",
             "degraded_min_rtt_us",
             "black_holes");

@@ -353,7 +353,7 @@ final class FrameReceiver {
         final int type = KnetFrame.type(frame);
         if (type == KnetFrame.DATA) {
             return onData(link, length, inSession, nowNs);
-        } else if (type == KnetFrame.PING && length == KnetFrame.PING_LENGTH) {
+        } else if (type == KnetFrame.PING && KnetFrame.hasPingLength(frame, length)) {
             monitor.onPing(link, frame);
         } else if (type == KnetFrame.PONG && length == KnetFrame.PING_LENGTH) {
             monitor.onPong(link, frame);

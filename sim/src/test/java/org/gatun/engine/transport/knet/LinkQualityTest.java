@@ -143,6 +143,53 @@ class LinkQualityTest {
         assertEquals(0, extraPings);
     }
 
+    /** Runs with a retransmission by the given node every 100 ms. */
+    private void runWithRetransmissions(final Node node, final long durationMs) {
+        for (long ms = 0; ms < durationMs; ms += 100) {
+            node.knet.onRetransmit();
+            run(100);
+        }
+    }
+
+    /** Any member that has a message may retransmit it, so the sender may never do that itself. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldLeaveALinkThatLosesOnlyLongPackets(final int retransmitter) {
+        start(TWO_LINKS);
+        drops = datagram -> datagram.link() == 0 && isOutbound(datagram) && datagram.bytes().length > 600 && chance(15);
+        runWithRetransmissions(cluster.nodes.get(retransmitter - 1), 10_000);
+        assertEquals(List.of(1), send(100));
+        assertEquals(9000, statistic(0, "degraded_packet_bytes"), 16);
+        assertEquals(0, statistic(0, "degraded_lost_inbound"));
+
+        runWithHints(60_000);
+        assertEquals(List.of(1), send(100), "short pings must not end the degradation");
+        drops = datagram -> false;
+        run(20_000);
+        assertEquals(List.of(0), send(100));
+    }
+
+    @Test
+    void shouldDegradeTheOnlyLinkIfItLosesLongPackets() {
+        start("interface {\nlinknumber: 0\n" + SLOW + "}");
+        drops = datagram -> isOutbound(datagram) && datagram.bytes().length > 600 && chance(15);
+        runWithRetransmissions(one, 10_000);
+        assertEquals(1, statistic(0, "degraded"));
+        assertEquals(0, two.knet.knetLinks().statistic(new KnetLink(1, 0), "degraded"));
+    }
+
+    @Test
+    void shouldLimitTheCostOfRetransmissionsOnASoundLink() {
+        start("interface {\nlinknumber: 0\n" + SLOW + "}");
+        final AtomicInteger fullPings = new AtomicInteger();
+        queueingNs = datagram -> {
+            fullPings.addAndGet(isOutbound(datagram) && isExtra(datagram) && datagram.bytes().length > 600 ? 1 : 0);
+            return 0;
+        };
+        runWithRetransmissions(one, 9900);
+        assertEquals(5 * 8, fullPings.get());
+    }
+
     @Test
     void shouldLimitTheCostOfSpuriousHints() {
         start(TWO_LINKS);
@@ -470,6 +517,9 @@ class LinkQualityTest {
         two.knet.onRetransmit();
         run(TEN_TIMEOUTS_MS);
         assertEquals(1, statistic(0, "black_holes"));
+        assertEquals(1, statistic(0, "degraded"), "the full pings were lost before the MTU was lowered");
+        run(25_000);
+        assertEquals(0, statistic(0, "degraded"));
         extraPings = 0;
         run(10_000);
         assertEquals(0, extraPings);

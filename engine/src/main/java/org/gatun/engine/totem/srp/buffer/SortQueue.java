@@ -52,6 +52,11 @@ public final class SortQueue {
         frames[seq & MASK] = null;
     }
 
+    /** Returns the miss count of a sequence number in range that has no frame yet. */
+    public int misses(final int seq) {
+        return misses[seq & MASK];
+    }
+
     /** Increments and returns the miss count of a sequence number in range. */
     public int miss(final int seq) {
         check(inRange(seq), "a missing message is within the window");

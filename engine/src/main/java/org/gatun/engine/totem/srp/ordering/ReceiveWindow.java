@@ -101,6 +101,7 @@ public final class ReceiveWindow {
                 ring.counters.rxMsgDropped++;
                 return false;
             }
+            countArrival(frame, queue.misses(seq));
             queue.put(seq, frames.keep(frame));
         }
         if (!SequenceNumbers.less(lastRequested, seq)) {
@@ -111,6 +112,16 @@ public final class ReceiveWindow {
             deliver();
         }
         return true;
+    }
+
+    private void countArrival(final Frame frame, final int misses) {
+        final int sender = ring.members().indexOf(McastMessage.systemFrom(frame));
+        if (sender >= 0) {
+            ring.counters.missed.onReceived(sender);
+            if (misses > 0 && misses >= missesBeforeRequest()) {
+                ring.counters.missed.onRetransmitted(sender);
+            }
+        }
     }
 
     /**

@@ -55,6 +55,9 @@ public final class RingCounters {
     /** The stalls for the journal, which {@link #clear} keeps. */
     public final StallTracker stalls = new StallTracker();
 
+    /** The lasting losses for the health report, which {@link #clear} keeps. */
+    public final MissedMessages missed = new MissedMessages();
+
     private final long[] rxNs = new long[TOKENS];
     private final long[] workloadNs = new long[TOKENS];
     private final int[] backlogs = new int[TOKENS];

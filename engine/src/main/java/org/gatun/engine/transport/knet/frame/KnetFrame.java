@@ -136,6 +136,11 @@ public final class KnetFrame {
         return frame[TIMED] < QUALITY_PING || frame[TIMED] > CHALLENGE;
     }
 
+    /** Returns whether a ping has a valid length. Only a {@link #QUALITY_PING} may be padded. */
+    public static boolean hasPingLength(final byte[] ping, final int length) {
+        return length == PING_LENGTH || (length > PING_LENGTH && ping[TIMED] == QUALITY_PING);
+    }
+
     /** Returns whether a frame of this length is a path challenge or an answer to one. */
     public static boolean isPathFrame(final byte[] frame, final int length) {
         return (type(frame) == PING || type(frame) == PONG)

@@ -67,14 +67,18 @@ public final class ControlFrameSender {
         return sentNs;
     }
 
-    /**
-     * Sends a ping that is not part of the heartbeat. It is not retried.
-     *
-     * @param kind {@link KnetFrame#QUALITY_PING} or {@link KnetFrame#BLACK_HOLE_PING}
-     */
-    void extraPing(final PeerLink link, final byte kind, final long nowNs) {
-        putPing(link, kind, sequence, nowNs);
+    /** Sends the ping of a {@link BlackHoleDetector}. It is not retried. */
+    void blackHolePing(final PeerLink link, final long nowNs) {
+        putPing(link, KnetFrame.BLACK_HOLE_PING, sequence, nowNs);
         send(link, Kind.PING, KnetFrame.PING_LENGTH);
+    }
+
+    /** Sends the ping of a {@link LinkMeasurement}, padded to a datagram of the given bytes unless they are 0. It is not retried. */
+    void qualityPing(final PeerLink link, final int bytes, final long nowNs) {
+        final int length = bytes == 0 ? KnetFrame.PING_LENGTH : frameLength(link, bytes);
+        putPing(link, KnetFrame.QUALITY_PING, sequence, nowNs);
+        Arrays.fill(frame, KnetFrame.PING_LENGTH, length, (byte) 0);
+        send(link, Kind.PING, length);
     }
 
     private void putPing(final PeerLink link, final byte kind, final int announced, final long sentNs) {
@@ -182,14 +186,19 @@ public final class ControlFrameSender {
 
     /** Sends an MTU probe that fills a datagram of {@code length} bytes as far as the cipher's block size allows. */
     SendResult probe(final PeerLink link, final int length) {
-        final int clear = link.peer.format(keys) == KnetPeer.Format.SESSION
-                ? keys.inUse().probeLength(length) - SessionDatagram.OVERHEAD
-                : keys.inUse().payloadOf(length) + KnetFrame.PING_LENGTH;
+        final int clear = frameLength(link, length);
         KnetFrame.putHeader(frame, KnetFrame.PROBE, nodeId);
         frame[KnetFrame.LINK] = (byte) link.number();
         KnetFrame.putShort(frame, KnetFrame.PROBE_SIZE, length);
         Arrays.fill(frame, KnetFrame.PROBE_LENGTH, clear, (byte) 0);
         return send(link, Kind.PMTU, clear);
+    }
+
+    /** Returns the length of the frame that fills a datagram. */
+    private int frameLength(final PeerLink link, final int datagram) {
+        return link.peer.format(keys) == KnetPeer.Format.SESSION
+                ? keys.inUse().probeLength(datagram) - SessionDatagram.OVERHEAD
+                : keys.inUse().payloadOf(datagram) + KnetFrame.PING_LENGTH;
     }
 
     void probeReply(final PeerLink link, final byte[] probe) {

@@ -47,6 +47,8 @@ public final class KnetPeer {
     boolean knowsThisNode;
     /** Whether the peer's last ping was sent by libknet. */
     boolean usesLibknet;
+    /** Whether the next {@link #measurement} must have full pings. */
+    boolean needsFullPings;
     /** The link state that {@link LinkMonitor} last logged for this peer. */
     int loggedLinks = -1;
 

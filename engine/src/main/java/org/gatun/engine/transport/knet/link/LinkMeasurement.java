@@ -7,6 +7,9 @@ import org.gatun.engine.transport.knet.frame.KnetFrame;
  * blamed only for loss and delay that the others did not have in the same round, so a paused or absent peer degrades
  * no link. The fastest link, or the only one, is rated by loss alone. Not thread-safe.
  *
+ * <p>The pings of a measurement are all short, or all as long as data, because a damaged port loses long packets first. Pongs
+ * are always short.
+ *
  * <p>While no link has answered any of the last three rounds, the next waits for the {@link RetransmitTimer}, so the
  * pings cannot fill a queue. The rounds are at least one slot of the {@link ControlBudget} apart for each peer in the
  * nodelist, so a node also receives no more pings than that budget allows.
@@ -32,6 +35,12 @@ final class LinkMeasurement {
         RATE
     }
 
+    /** The length of a measurement's pings. */
+    enum Length {
+        SHORT,
+        FULL
+    }
+
     private enum State {
         IDLE,
         SENDING,
@@ -44,6 +53,9 @@ final class LinkMeasurement {
     /** The unanswered rounds after which the next one waits for a timeout, as kPacketThreshold of RFC 9002. */
     private static final int WINDOW = 3;
 
+    /** A jumbo frame. Only virtual interfaces have a larger MTU. */
+    private static final int FULL_BYTES_MAX = 9000;
+
     /** The peer's links by number, with {@code null} for those that are not measured. */
     private final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
 
@@ -51,6 +63,7 @@ final class LinkMeasurement {
     private final RetransmitTimer timer = new RetransmitTimer(links);
     private State state = State.IDLE;
     private boolean complete;
+    private Length length = Length.SHORT;
 
     private int linkCount;
     private int rounds;
@@ -66,7 +79,7 @@ final class LinkMeasurement {
      * @param candidates the peer's links by number
      * @param mustComplete whether to send all rounds even if the healthy links pass the first ones
      */
-    void start(final PeerLink[] candidates, final boolean mustComplete, final long nowNs) {
+    void start(final PeerLink[] candidates, final boolean mustComplete, final Length pings, final long nowNs) {
         if (state != State.IDLE) {
             complete |= mustComplete;
             return;
@@ -81,8 +94,18 @@ final class LinkMeasurement {
         }
         state = linkCount > 0 ? State.SENDING : State.IDLE;
         complete = mustComplete;
+        length = pings;
         rounds = 0;
         nextNs = nowNs;
+    }
+
+    boolean isIdle() {
+        return state == State.IDLE;
+    }
+
+    /** Returns the bytes of the datagram of a full ping on a link, or 0 if the pings are short. */
+    int pingBytes(final PeerLink link) {
+        return length == Length.FULL ? Math.min(link.mtu.length(), FULL_BYTES_MAX) : 0;
     }
 
     boolean includes(final PeerLink link) {
@@ -168,7 +191,8 @@ final class LinkMeasurement {
      * @return true if the rating changed
      */
     boolean rate(final PeerLink link, final long nowNs) {
-        return counted > 0 && link.quality.rate(counted, missed(link), late(link), nowNs);
+        final int packetBytes = length == Length.FULL ? pingBytes(link) + link.headerBytes() : 0;
+        return counted > 0 && link.quality.rate(counted, missed(link), late(link), packetBytes, nowNs);
     }
 
     /**

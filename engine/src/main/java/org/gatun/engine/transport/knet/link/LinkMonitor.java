@@ -219,8 +219,11 @@ public final class LinkMonitor {
     public void onPing(final PeerLink link, final byte[] ping) {
         if (!KnetFrame.isHeartbeat(ping)) {
             control.extraPong(link, ping);
-            if (ping[KnetFrame.TIMED] == KnetFrame.BLACK_HOLE_PING && prober.onPeerCheck(nowNs)) {
-                schedule(nowNs);
+            if (ping[KnetFrame.TIMED] == KnetFrame.BLACK_HOLE_PING) {
+                quality.onDataLoss(nowNs);
+                if (prober.onPeerCheck(nowNs)) {
+                    schedule(nowNs);
+                }
             }
             return;
         }
@@ -328,6 +331,7 @@ public final class LinkMonitor {
 
     /** Handles a retransmission by the ring. */
     public void onDataLoss(final long now) {
+        quality.onDataLoss(now);
         if (prober.onDataLoss(now)) {
             nowNs = now;
             schedule(now);

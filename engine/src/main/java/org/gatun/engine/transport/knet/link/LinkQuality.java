@@ -60,7 +60,7 @@ public final class LinkQuality {
     private long contradictedSinceNs;
     private long contradictionRttSumNs;
     /** The figures of the last bad measurement. */
-    private volatile LinkDegradation finding = new LinkDegradation(0, 0, 0, 0, 0, 0);
+    private volatile LinkDegradation finding = new LinkDegradation(0, 0, 0, 0, 0, 0, 0);
 
     private long minRttNs = NO_RTT;
     /** The minimum round-trip time since the current window began. */
@@ -80,6 +80,11 @@ public final class LinkQuality {
     /** Returns whether the log and the statistics report the link as degraded. */
     public boolean isDegradedOrCongested() {
         return degraded || congested;
+    }
+
+    /** Returns whether full pings have degraded the link. Short ones then cannot show that it has recovered. */
+    boolean losesFullPackets() {
+        return degraded && finding.packetBytes() > 0;
     }
 
     LinkDegradation finding() {
@@ -132,7 +137,7 @@ public final class LinkQuality {
         if (contradictions >= CLEAN_MIN && nowNs - contradictedSinceNs >= CONGESTION_NS) {
             if (!isDegradedOrCongested()) {
                 final long rttUs = contradictionRttSumNs / contradictions / NANOS_PER_US;
-                finding = new LinkDegradation(contradictions, 0, 0, 0, rttUs, minRttNs() / NANOS_PER_US);
+                finding = new LinkDegradation(contradictions, 0, 0, 0, rttUs, minRttNs() / NANOS_PER_US, 0);
                 degradations++;
             }
             congested = !congested;
@@ -161,9 +166,13 @@ public final class LinkQuality {
      * @param rounds the number of rounds that count
      * @param missed the unanswered pings for which the link is to blame
      * @param late the delayed replies for which the link is to blame
+     * @param packetBytes the length of full pings with their IP header, or 0 for short ones
      * @return true if the rating changed
      */
-    boolean rate(final int rounds, final int missed, final int late, final long nowNs) {
+    boolean rate(final int rounds, final int missed, final int late, final int packetBytes, final long nowNs) {
+        if (packetBytes == 0 && losesFullPackets() && !isBad(missed, late)) {
+            return false;
+        }
         final boolean before = degraded;
         final int outbound = Math.max(0, missed - sample.lostInbound()) + late;
         penalty = degraded ? Math.max(outbound, (penalty + outbound) / 2) : outbound;
@@ -174,7 +183,8 @@ public final class LinkQuality {
                     sample.lostOutbound(),
                     sample.lostInbound(),
                     sample.meanRttNs() / NANOS_PER_US,
-                    minRttNs() / NANOS_PER_US);
+                    minRttNs() / NANOS_PER_US,
+                    packetBytes);
             clean = 0;
             if (!degraded) {
                 final boolean relapse = cleanRequired > 0 && nowNs - recoveredNs < RELAPSE_NS;
@@ -199,6 +209,7 @@ public final class LinkQuality {
             case "degraded_unanswered" -> finding.unanswered();
             case "degraded_lost_outbound" -> finding.lostOutbound();
             case "degraded_lost_inbound" -> finding.lostInbound();
+            case "degraded_packet_bytes" -> finding.packetBytes();
             case "degraded_rtt_us" -> finding.rttUs();
             case "degraded_min_rtt_us" -> finding.minRttUs();
             default -> 0;

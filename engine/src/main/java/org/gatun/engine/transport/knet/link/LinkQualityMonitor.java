@@ -2,7 +2,7 @@ package org.gatun.engine.transport.knet.link;
 
 import java.util.StringJoiner;
 import org.gatun.engine.log.Loggers;
-import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.gatun.engine.transport.knet.link.LinkMeasurement.Length;
 import org.slf4j.Logger;
 
 /**
@@ -14,7 +14,8 @@ import org.slf4j.Logger;
  *  the ring suspects a loss                         all for which there is a choice of links; every 400 ms at most
  *  a healthy link has missed a heartbeat pong       that link's
  *  a healthy link has delayed a heartbeat pong      that link's, if another link to it is up
- *  a link is degraded                               that link's, every 5 s
+ *  this node or a peer retransmits                  all, with full pings; every 2 s at most
+ *  a link is degraded                               that link's, every 5 s; with full pings if those degraded it
  * </pre>
  */
 public final class LinkQualityMonitor {
@@ -24,10 +25,16 @@ public final class LinkQualityMonitor {
 
     private static final long RECHECK_NS = 5_000_000_000L;
 
+    /** Full pings are sent for at most this share of the time, which is 70 kbit/s, unless a link loses them. */
+    private static final int FULL_DUTY_CYCLE = 16;
+
+    private static final long FULL_INTERVAL_NS = 2_000_000_000L;
+
     private final LinkTable table;
     private final ControlFrameSender control;
     private boolean hinted;
     private long nextHintNs = Long.MIN_VALUE;
+    private long nextFullNs = Long.MIN_VALUE;
     private long nextRecheckNs = Long.MAX_VALUE;
     private long nextNs = Long.MAX_VALUE;
 
@@ -42,6 +49,21 @@ public final class LinkQualityMonitor {
             hinted = true;
             nextNs = Math.min(nextNs, Math.max(nowNs, nextHintNs));
         }
+    }
+
+    /** Handles a retransmission of data, which short pings may not explain. One that follows another too soon is ignored. */
+    void onDataLoss(final long nowNs) {
+        if (nextFullNs <= nowNs) {
+            nextFullNs = nowNs + Math.max(FULL_INTERVAL_NS, FULL_DUTY_CYCLE * screeningNs());
+            for (final KnetPeer peer : table.peers()) {
+                peer.needsFullPings = true;
+            }
+            nextNs = Math.min(nextNs, nowNs);
+        }
+    }
+
+    private long screeningNs() {
+        return ControlBudget.SLOT_NS * LinkMeasurement.SCREENING_ROUNDS * table.peers().length;
     }
 
     /** Checks that the last heartbeat ping was answered. Called before the next one is sent. */
@@ -64,7 +86,7 @@ public final class LinkQualityMonitor {
 
     private void suspect(final PeerLink link, final long nowNs) {
         if (link.health.state() == LinkHealth.State.UP && !link.quality.isDegraded()) {
-            link.peer.measurement.start(link.peer.links, false, nowNs);
+            link.peer.measurement.start(link.peer.links, false, Length.SHORT, nowNs);
             nextNs = Math.min(nextNs, link.peer.measurement.nextDeadlineNs());
         }
     }
@@ -82,19 +104,24 @@ public final class LinkQualityMonitor {
         final boolean hint = hinted && nextHintNs <= nowNs;
         if (hint) {
             hinted = false;
-            final long screeningNs = ControlBudget.SLOT_NS * LinkMeasurement.SCREENING_ROUNDS * table.peers().length;
-            nextHintNs = nowNs + Math.max(HINT_INTERVAL_NS, 2 * screeningNs);
+            nextHintNs = nowNs + Math.max(HINT_INTERVAL_NS, 2 * screeningNs());
         }
         final boolean recheck = nextRecheckNs <= nowNs;
         boolean anyDegraded = false;
         nextNs = hinted ? nextHintNs : Long.MAX_VALUE;
         for (final KnetPeer peer : table.peers()) {
-            if (recheck && hasDegradedLink(peer, true)) {
-                peer.measurement.start(peer.links, true, nowNs);
+            if (recheck && losesFullPackets(peer)) {
+                peer.needsFullPings = true;
+            } else if (recheck && hasDegradedLink(peer, true)) {
+                peer.measurement.start(peer.links, true, Length.SHORT, nowNs);
             } else if (hint && peer.linksUp() > 1) {
-                peer.measurement.start(peer.links, false, nowNs);
+                peer.measurement.start(peer.links, false, Length.SHORT, nowNs);
             }
             advance(peer, nowNs);
+            if (peer.needsFullPings && peer.measurement.isIdle()) {
+                peer.needsFullPings = false;
+                peer.measurement.start(peer.links, losesFullPackets(peer), Length.FULL, nowNs);
+            }
             anyDegraded |= hasDegradedLink(peer, false);
             nextNs = Math.min(nextNs, peer.measurement.nextDeadlineNs());
         }
@@ -105,6 +132,15 @@ public final class LinkQualityMonitor {
         }
         nextNs = Math.min(nextNs, nextRecheckNs);
         return true;
+    }
+
+    private static boolean losesFullPackets(final KnetPeer peer) {
+        for (final PeerLink link : peer.links) {
+            if (link != null && link.health.isUp() && link.quality.losesFullPackets()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean hasDegradedLink(final KnetPeer peer, final boolean mustBeUp) {
@@ -122,7 +158,7 @@ public final class LinkQualityMonitor {
         for (final PeerLink link : peer.links) {
             if (link != null && link.health.isUp() && peer.measurement.includes(link)) {
                 if (action == LinkMeasurement.Action.SEND) {
-                    control.extraPing(link, KnetFrame.QUALITY_PING, nowNs);
+                    control.qualityPing(link, peer.measurement.pingBytes(link), nowNs);
                 } else if (action == LinkMeasurement.Action.RATE && peer.measurement.rate(link, nowNs)) {
                     changed |= 1 << link.number();
                 }

@@ -6,7 +6,6 @@ import org.gatun.engine.log.Loggers;
 import org.gatun.engine.transport.SendResult;
 import org.gatun.engine.transport.knet.crypto.FrameCrypto;
 import org.gatun.engine.transport.knet.crypto.KeyRing;
-import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.slf4j.Logger;
 
 /**
@@ -136,7 +135,7 @@ public final class MtuProber {
         }
         if (control.probe(link, link.blackHole.length()) == SendResult.SENT) {
             link.blackHole.onAttempt(nowNs);
-            control.extraPing(link, KnetFrame.BLACK_HOLE_PING, nowNs);
+            control.blackHolePing(link, nowNs);
         } else {
             link.blackHole.cancel();
         }
