@@ -26,7 +26,8 @@ module org.gatun.engine {
             org.gatun.embedded,
             org.gatun.tools;
     exports org.gatun.engine.runtime to
-            org.gatun.embedded;
+            org.gatun.embedded,
+            org.gatun.tools;
     exports org.gatun.engine.runtime.daemon to
             org.gatun.tools;
     exports org.gatun.engine.runtime.logging to

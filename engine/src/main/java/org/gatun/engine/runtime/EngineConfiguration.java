@@ -39,14 +39,23 @@ public record EngineConfiguration(
             final Path defaultStateDirectory)
             throws ConfigurationException {
         MisspelledKey.logAll(file);
-        final SystemSettings system = SystemSettings.read(file, defaultStateDirectory);
-        final GatunSettings gatun = GatunSettings.read(file);
-        final TotemSettings totem;
         try {
-            totem = reader.read();
+            return validate(source, file, reader, defaultStateDirectory);
         } finally {
             reader.warnings().forEach(LOGGER::warn);
         }
+    }
+
+    /** Like {@link #check}, but logs nothing. */
+    public static EngineConfiguration validate(
+            final ConfigSource source,
+            final ConfigFile file,
+            final TotemConfigReader reader,
+            final Path defaultStateDirectory)
+            throws ConfigurationException {
+        final SystemSettings system = SystemSettings.read(file, defaultStateDirectory);
+        final GatunSettings gatun = GatunSettings.read(file);
+        final TotemSettings totem = reader.read();
         QuorumSettings.check(file);
         totem.publish(file.keys());
         return new EngineConfiguration(source, file, system, gatun, totem);

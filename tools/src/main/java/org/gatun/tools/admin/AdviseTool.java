@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.gatun.client.CsException;
 import org.gatun.engine.service.journal.JournalEntry;
 import org.gatun.engine.service.journal.JournalField;
+import org.gatun.tools.check.FailureDetectionTimeouts;
 import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.SurvivedGaps;
 import org.gatun.tools.check.TimeoutRecommendation;
@@ -17,6 +18,7 @@ import org.gatun.tools.latency.LatencyProbe;
 import org.gatun.tools.latency.LatencyResult;
 import org.gatun.tools.latency.LatencySamples;
 import org.gatun.tools.latency.ProbeSettings;
+import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.QuorumRisk;
 import org.gatun.tools.text.Json;
@@ -42,6 +44,9 @@ public final class AdviseTool extends AdminTool {
     private static final int MAX_OBSERVED_S = 366 * 24 * 3600;
     /** With fewer messages, the 99th percentile is a single stall. */
     private static final int MIN_MESSAGES = 100;
+
+    /** The time for a new ring to form and synchronise. */
+    private static final Duration FORMATION = Duration.ofSeconds(3);
 
     private long seconds = 10;
     private long minTokenMs = TimeoutRecommendation.MIN_TOKEN_MS;
@@ -86,15 +91,25 @@ public final class AdviseTool extends AdminTool {
 
     @Override
     protected int run() throws CsException {
+        final EngineState atStart = readEngine();
+        if (ClusterHealth.of(atStart).isStalled()) {
+            throw stalled();
+        }
         if (!isJson) {
             output().line("Measuring for " + seconds + " s ...").flush();
         }
-        final EngineState atStart = readEngine();
+        // The exclusion of a failed node is no reason to give up, but anything much longer is.
+        final Duration stallTimeout = Duration.ofMillis(
+                        FailureDetectionTimeouts.of(atStart.keys()).failoverMs())
+                .plus(FORMATION);
         final LatencyResult result = LatencyProbe.measure(
-                endpoint(), ProbeSettings.alone(Duration.ofSeconds(seconds)), atStart.isGatun(), () -> {});
+                endpoint(),
+                ProbeSettings.alone(Duration.ofSeconds(seconds), stallTimeout),
+                atStart.isGatun(),
+                () -> {});
         final EngineState engine = findEngine().orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
         if (result.isStalled()) {
-            throw new ToolFailure(name() + ": the ring has stalled; see gatun status");
+            throw stalled();
         }
         rotations = result.own();
         hasMembershipChanged = result.ringChanges() > 0;
@@ -130,6 +145,10 @@ public final class AdviseTool extends AdminTool {
             print(engine, advice);
         }
         return 0;
+    }
+
+    private ToolFailure stalled() {
+        return new ToolFailure(name() + ": the ring has stalled; see gatun status");
     }
 
     private boolean mayLower() {

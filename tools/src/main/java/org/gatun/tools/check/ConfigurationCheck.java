@@ -13,8 +13,12 @@ import org.gatun.engine.config.ComparableSettings.Setting;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.KeyConsistencyRule;
 import org.gatun.engine.config.LoggingConfigReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.model.SystemSettings;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.runtime.EngineConfiguration;
 import org.gatun.engine.runtime.logging.LogFile;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.TerminalText;
@@ -45,6 +49,7 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
                 valid.add(file);
                 findings.addAll(file.misspelledKeys());
                 findings.addAll(file.quorumProblems());
+                findings.addAll(file.duplicates());
                 if (i == 0) {
                     findings.addAll(file.loopbackWarnings());
                     findings.addAll(HostPlatform.LOCAL.checkLocalCopy(path));
@@ -56,10 +61,8 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
                     findings.add(CheckFinding.warning(
                             file.name(), "authentication key not compared, file not found: " + file.keyFile()));
                 }
-                if (i == 0) {
-                    // The directories of the other nodes need not exist on this host.
-                    LogFile.checkLocations(LoggingConfigReader.read(file.file()));
-                    SystemSettings.read(file.file());
+                if (i == 0 && findings.stream().noneMatch(finding -> finding.level() == CheckFinding.Level.ERROR)) {
+                    validateForThisHost(path, host);
                 }
             } catch (final ConfigurationException e) {
                 findings.add(CheckFinding.error(path.toString(), e.getMessage()));
@@ -67,6 +70,15 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
         }
         findings.addAll(compare(valid));
         return new ConfigurationCheck(findings, engine.map(running -> reload(running, file(paths.getFirst()), names)));
+    }
+
+    /** Repeats the validation of {@code gatund -t}. The other nodes' files need not suit this host. */
+    private static void validateForThisHost(final Path path, final HostResolver host) throws ConfigurationException {
+        final ConfigSource source = ConfigSource.of(path);
+        final ConfigFile file = source.read();
+        LogFile.checkLocations(LoggingConfigReader.read(file));
+        EngineConfiguration.validate(
+                source, file, new TotemConfigReader(file, host), SystemSettings.DEFAULT_STATE_DIRECTORY);
     }
 
     /** Returns one finding for each setting that differs. {@link KeyConsistencyRule} determines its severity. */

@@ -4,8 +4,11 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.Function;
 import org.gatun.engine.config.ComparableSettings;
 import org.gatun.engine.config.ComparableSettings.Setting;
 import org.gatun.engine.config.CryptoConfigReader;
@@ -159,6 +162,38 @@ record NodeConfigFiles(
             }
         }
         return findings;
+    }
+
+    /** Returns an error for each name, and each address on a link, that an earlier node has too. Both engines accept those. */
+    List<CheckFinding> duplicates() {
+        final List<CheckFinding> findings = new ArrayList<>();
+        addDuplicates(findings, NodeEntry::name, node -> node.key("name"));
+        for (int link = 0; link < nodes.getFirst().addresses().size(); link++) {
+            final int number = link;
+            addDuplicates(
+                    findings,
+                    node -> node.addresses().get(number) == null
+                            ? null
+                            : IpAddressFormatter.of(node.addresses().get(number)),
+                    node -> node.addressKey(number));
+        }
+        return findings;
+    }
+
+    private void addDuplicates(
+            final List<CheckFinding> findings,
+            final Function<NodeEntry, String> value,
+            final Function<NodeEntry, String> key) {
+        final Map<String, NodeEntry> owners = new HashMap<>();
+        for (final NodeEntry node : nodes) {
+            final NodeEntry owner = value.apply(node) == null ? null : owners.putIfAbsent(value.apply(node), node);
+            if (owner != null) {
+                findings.add(CheckFinding.error(
+                        key.apply(node),
+                        value.apply(node) + " (" + file.where(key.apply(node)) + ") also belongs to node "
+                                + Integer.toUnsignedString(owner.nodeId()) + ", so the two nodes cannot form a ring"));
+            }
+        }
     }
 
     /** Returns a warning for each key that is probably a misspelling of a known one. */

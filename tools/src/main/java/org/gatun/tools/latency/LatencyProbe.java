@@ -28,7 +28,7 @@ public final class LatencyProbe {
      *
      * @param isGatun whether the local engine is Gatun, which the other probes report
      * @param onStart runs when the wait for other probes ends
-     * @throws CsException if the engine is not running, exits, denies access, or refuses the join for a minute
+     * @throws CsException if the engine is not running, exits, denies access, or refuses the join until the stall timeout
      */
     public static LatencyResult measure(
             final IpcEndpoint endpoint, final ProbeSettings settings, final boolean isGatun, final Runnable onStart)
@@ -38,7 +38,7 @@ public final class LatencyProbe {
         try (Arena arena = Arena.ofConfined();
                 Cpg cpg = Cpg.open(endpoint, protocol, true)) {
             protocol.setLocalNodeId(cpg.localNodeId());
-            join(cpg, settings.group());
+            join(cpg, settings);
             final ProbeProtocol.Sender sender = message -> cpg.multicast(message, 0, ProbeProtocol.MESSAGE_BYTES);
             final MemorySegment descriptor = arena.allocate(LinuxAbi.SIZEOF_POLLFD, Long.BYTES);
             final MemorySegment timeout = arena.allocate(LinuxAbi.SIZEOF_TIMESPEC, Long.BYTES);
@@ -60,10 +60,12 @@ public final class LatencyProbe {
         }
     }
 
-    private static void join(final Cpg cpg, final String group) throws CsException {
+    private static void join(final Cpg cpg, final ProbeSettings settings) throws CsException {
+        final String group = settings.group();
         final long startNs = System.nanoTime();
         for (CsError error = cpg.join(group); error != CsError.OK; error = cpg.join(group)) {
-            if (error != CsError.TRY_AGAIN || System.nanoTime() - startNs > ProbeProtocol.STALL_TIMEOUT_NS) {
+            if (error != CsError.TRY_AGAIN
+                    || System.nanoTime() - startNs > settings.stallTimeout().toNanos()) {
                 throw new CsException("join", error);
             }
             LockSupport.parkNanos(JOIN_RETRY_NS);

@@ -43,8 +43,6 @@ final class ProbeProtocol implements CpgListener {
     static final int WINDOW = 64;
     /** How long messages may still arrive after the last request was due. */
     static final long DRAIN_NS = TimeUnit.SECONDS.toNanos(10);
-    /** A probe that receives nothing for this long gives up. It is longer than any realistic token timeout. */
-    static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     /** The probe's own timer may be this late without counting as latency. Also the delay before a send is retried. */
     private static final long TIMER_SLACK_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -367,7 +365,7 @@ final class ProbeProtocol implements CpgListener {
     }
 
     private boolean hasTimedOut(final long nowNs) {
-        return nowNs - lastDeliveryNs >= STALL_TIMEOUT_NS;
+        return nowNs - lastDeliveryNs >= settings.stallTimeout().toNanos();
     }
 
     /** Counts the messages that are still missing with the time that they have taken so far, and returns the result. */

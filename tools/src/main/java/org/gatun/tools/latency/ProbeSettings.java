@@ -12,14 +12,24 @@ import java.util.concurrent.ThreadLocalRandom;
  * @param maxWait how long to wait for a probe on every node of the ring
  * @param warmUp how long to send before the first sample
  * @param duration how long to take samples
+ * @param stallTimeout how long to wait for the join or the next delivery before giving up
  */
 public record ProbeSettings(
-        String group, int rate, boolean isOneAtATime, Duration maxWait, Duration warmUp, Duration duration) {
+        String group,
+        int rate,
+        boolean isOneAtATime,
+        Duration maxWait,
+        Duration warmUp,
+        Duration duration,
+        Duration stallTimeout) {
     /** With its replies, this rate uses half of {@link ProbeProtocol#MAX_MESSAGE_RATE}. */
     public static final int MAX_RATE = 500;
 
     /** The time in which the JVM loads and compiles the path of a message. */
     private static final Duration WARM_UP = Duration.ofSeconds(2);
+
+    /** Longer than any realistic token timeout. */
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
     private static final int ROTATION_RATE = 100;
 
@@ -31,16 +41,17 @@ public record ProbeSettings(
 
     /** Returns the settings of a probe that exchanges messages with those on other nodes. */
     public static ProbeSettings withPeers(final int rate, final Duration maxWait, final Duration duration) {
-        return new ProbeSettings("gatun-latency", rate, false, maxWait, WARM_UP, duration);
+        return new ProbeSettings("gatun-latency", rate, false, maxWait, WARM_UP, duration, STALL_TIMEOUT);
     }
 
     /**
      * Returns the settings of a probe that samples the ring's rotation time, alone in its group. Only its first message is
      * not measured.
      */
-    public static ProbeSettings alone(final Duration duration) {
+    public static ProbeSettings alone(final Duration duration, final Duration stallTimeout) {
         final String group = "gatun-advise-"
                 + Integer.toHexString(ThreadLocalRandom.current().nextInt());
-        return new ProbeSettings(group, ROTATION_RATE, true, Duration.ZERO, Duration.ofMillis(1), duration);
+        return new ProbeSettings(
+                group, ROTATION_RATE, true, Duration.ZERO, Duration.ofMillis(1), duration, stallTimeout);
     }
 }

@@ -74,6 +74,12 @@ public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) 
         return problems.isEmpty() ? Severity.OK : problems.getFirst().severity();
     }
 
+    /** Returns whether messages have waited for a whole token timeout. */
+    public boolean isStalled() {
+        return problems.stream()
+                .anyMatch(problem -> problem.id().equals("ring-stalled") && problem.severity() == Severity.CRITICAL);
+    }
+
     /** Returns a phrase that counts the {@link #unknownLinks}, if there are any. */
     public Optional<String> caveat() {
         final int count = unknownLinks.size();

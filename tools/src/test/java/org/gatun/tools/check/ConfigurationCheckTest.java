@@ -36,11 +36,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigurationCheckTest {
-    /** A host that is not in any nodelist and resolves only address literals and the name "own". */
+    /** The host of node 1, which resolves only address literals and the name "own". */
     static final HostResolver HOST = new HostResolver() {
         @Override
         public String nodeName() {
-            return "elsewhere";
+            return "n1";
         }
 
         @Override
@@ -125,6 +125,26 @@ class ConfigurationCheckTest {
             statistics.put("stats.knet.node" + id + ".link1.connected", CmapValue.ofU8(0));
         }
         return new EngineState(0, settings, statistics, Optional.empty(), true, ids, 1, new HashMap<>(), List.of());
+    }
+
+    @Test
+    void shouldRejectWhatTheEngineOfThisHostRefuses() throws IOException {
+        final Path others = write("a", "", nodes(2, 3));
+        assertLinesMatch(
+                List.of("ERROR a/corosync.conf: .*no node in the nodelist matches this host.*"), compared(others));
+
+        final Path elsewhere = write("b", "secauth: on/keyfile: missing", nodes(1, 2));
+        Files.write(elsewhere.resolveSibling("missing"), new byte[256]);
+        assertLinesMatch(List.of("ERROR b/corosync.conf: .*totem.keyfile.*"), compared(elsewhere));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.0.2, 10.0.0.1, ring0_addr", "10.0.1.2, 10.0.1.1, ring1_addr", "n2, n1, name"})
+    void shouldRejectAnAddressOrNameOfTwoNodes(final String own, final String copied, final String key)
+            throws IOException {
+        assertLinesMatch(
+                List.of("ERROR nodelist.node.1." + key + ": " + copied + " .* also belongs to node 1.*"),
+                compared(write("a", "", nodes(1, 2).replace(own, copied))));
     }
 
     private List<String> reload(final EngineState engine, final Path file) {

@@ -44,6 +44,7 @@ class MigrationCheckTest {
             tokn: 5000
             colour: blue
             max_messages: 20
+            cluster_uuid: 5d1f6c0e9b7a4c3f8e2d1a0b9c8d7e6f
             key: %s
             crypto_cipher: aes256
             crypto_hash: sha256
@@ -95,6 +96,7 @@ class MigrationCheckTest {
                 migration,
                 "WARNING totem.tokn: is unknown and has no effect (" + file + ":3); did you mean totem.token?");
         assertFound(migration, "WARNING totem.colour: unknown to both Gatun and C corosync (" + file + ":4)");
+        assertFalse(migration.findings().toString().contains("cluster_uuid"), "pcs writes that key");
         assertFound(migration, "NOTE totem.max_messages: over knet, Gatun also limits");
         assertFound(migration, "NOTE quorum: while this node is down, the others need 2 votes and have 2");
         assertFound(migration, "NOTE pacemaker: has 2 of its resources on this node: they move to other nodes");

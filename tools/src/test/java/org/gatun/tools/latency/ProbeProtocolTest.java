@@ -285,7 +285,7 @@ class ProbeProtocolTest {
 
     @Test
     void shouldCountStallOnceIfOneAtATime() throws CsException {
-        final Node node = new Node(1, ProbeSettings.alone(Duration.ofSeconds(10)));
+        final Node node = new Node(1, ProbeSettings.alone(Duration.ofSeconds(10), Duration.ofSeconds(60)));
         runUntil(5);
         isStalled = true;
         runUntil(7);
@@ -323,7 +323,7 @@ class ProbeProtocolTest {
 
     @Test
     void shouldGiveUpLongMeasurementAfterMinuteWithoutDelivery() throws CsException {
-        final Node node = new Node(1, ProbeSettings.alone(Duration.ofDays(1)));
+        final Node node = new Node(1, ProbeSettings.alone(Duration.ofDays(1), Duration.ofSeconds(60)));
         runUntil(5);
         isStalled = true;
         runUntil(100);

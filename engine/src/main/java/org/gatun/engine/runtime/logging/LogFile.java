@@ -39,7 +39,8 @@ public final class LogFile implements LogOutput.Sink {
     public static void checkLocations(final LoggingSettings settings) throws ConfigurationException {
         checkAll(settings, name -> {
             final File file = new File(name).getAbsoluteFile();
-            return !file.isDirectory() && file.getParentFile().isDirectory();
+            final File written = file.exists() ? file : file.getParentFile();
+            return !file.isDirectory() && file.getParentFile().isDirectory() && written.canWrite();
         });
     }
 
