@@ -260,6 +260,24 @@ restart_with() {
   return $status
 }
 
+# Prints the ids of the members whose engines run on replaced files.
+outdated_members() {
+  query corosync-cmapctl -m stats stats.engine.node |
+    sed -n 's/^stats\.engine\.node\([0-9]*\)\.configuration .*;installed=.*/\1/p' | sort | comm -12 - <(members)
+}
+
+local_node_id() { query corosync-cfgtool -s | sed -n 's/^Local node ID \([0-9]*\).*/\1/p'; }
+is_outdated() { outdated_members | grep -qxF "$(local_node_id)"; }
+
+restart_other_services() { ! has_systemd || systemctl try-restart gatun-metrics.service 'gatun-store@*.service'; }
+
+# Replaces an engine that runs on replaced files, and the services of the same installation.
+restart_outdated() {
+  may_stop || return
+  restart_other_services
+  restart_with "$home" "$(has_c_corosync || echo "$home")"
+}
+
 # Selects an engine for a unit that is not running, and leaves it stopped.
 select_for_next_start() {
   select_engine "$1" && log "$unit is not running; its next start runs $(engine_name "$1")"
@@ -289,7 +307,10 @@ switch_to_gatun() {
       [[ ${other##*/} > ${drop_in##*/} ]] && grep -q '^ *ExecStart *=' "$other" && die "$other would override Gatun's ExecStart="
     done
   fi
-  if [ "$previous" = "$home" ]; then
+  if [ "$previous" = "$home" ] && is_running $unit && is_outdated; then
+    restart_outdated
+    return
+  elif [ "$previous" = "$home" ]; then
     log "$unit is already switched to $(engine_name "$home")"
     sync_standalone_files
     return

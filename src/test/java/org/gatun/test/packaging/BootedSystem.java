@@ -63,7 +63,7 @@ final class BootedSystem implements AutoCloseable {
     }
 
     /** Returns the system's init process, as seen from outside its PID namespace. */
-    private Optional<ProcessHandle> initProcess() {
+    Optional<ProcessHandle> initProcess() {
         return process.children().flatMap(ProcessHandle::children).findFirst();
     }
 

@@ -135,6 +135,11 @@ final class DocExampleHosts implements AutoCloseable {
         return result.output();
     }
 
+    /** Returns the id of a host's init process, by which its namespaces can be entered. */
+    long initPid(final String host) {
+        return systems.get(host).initProcess().orElseThrow().pid();
+    }
+
     /** Retries commands on a host until they succeed. */
     void await(final String host, final String commands) {
         Await.until(

@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
             "Runs the migration check, stops pacemaker and the other dependent units, replaces the engine, and starts "
                     + "them again once the node has rejoined the ring. If it does not rejoin, the previous engine "
                     + "is restored. A stopped unit stays stopped.",
+            "On a node that runs Gatun, it restarts an engine whose files an upgrade has replaced.",
             "The exit status is 0 if the engine was switched, 1 if the switch was refused or failed, and 2 for a "
                     + "usage error."
         })

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -77,10 +78,12 @@ final class ConfigFileMonitor {
         running = null;
     }
 
-    /** Records a successful reload, which leaves only the differences in the keys that it has ignored. */
+    /** Records a successful reload, which leaves only the differences in the keys that it has ignored, and an upgrade. */
     void onReload(final List<String> ignored) {
         invalidate();
-        findings = Map.of(Finding.RESTART, someOf(ignored));
+        final Map<Finding, String> left = new EnumMap<>(Map.of(Finding.RESTART, someOf(ignored)));
+        left.compute(Finding.INSTALLED, (kind, _) -> findings.get(kind));
+        findings = Map.copyOf(left);
     }
 
     Map<Finding, String> findings() {
@@ -142,6 +145,7 @@ final class ConfigFileMonitor {
         private final HostResolver host;
         private final boolean isEmbedded;
         private final Map<Finding, String> found = new EnumMap<>(Finding.class);
+        private final Optional<Installation> installation;
         private Path keyFile;
         private List<Object> lastStamp = List.of();
         private List<InetAddress> addresses = List.of();
@@ -155,6 +159,7 @@ final class ConfigFileMonitor {
             this.path = path;
             this.host = host;
             this.isEmbedded = isEmbedded;
+            installation = isEmbedded ? Optional.empty() : Installation.ofThisProcess();
         }
 
         private Map<Finding, String> check(final EffectiveConfig running, final int[] members) {
@@ -198,6 +203,9 @@ final class ConfigFileMonitor {
                                 .map(prediction -> prediction.quorum() + " " + prediction.votes())
                                 .collect(Collectors.joining(" ")));
             }
+            found.compute(
+                    Finding.INSTALLED,
+                    (_, _) -> installation.flatMap(Installation::replacement).orElse(null));
             return Map.copyOf(found);
         }
 

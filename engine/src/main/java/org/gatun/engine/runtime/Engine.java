@@ -231,6 +231,8 @@ public final class Engine implements EngineControl {
             final RingProgress now = progress.get();
             return ConfigValue.ofString(now.obstacle() + " " + Integer.toUnsignedString(now.nodeId()));
         });
+        final ConfigValue version = ConfigValue.ofString(Installation.runningVersion());
+        statistics.add(HealthReport.VERSION, () -> version);
         statistics.add(HealthReport.ARBITER, () -> ConfigValue.ofString(arbiter.connection()));
         statistics.add(HealthReport.JOURNAL_FAILURE, () -> ConfigValue.ofString(journal.problem()));
         final ReportPublisher query = new ReportPublisher(

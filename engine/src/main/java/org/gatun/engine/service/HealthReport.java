@@ -36,10 +36,13 @@ public final class HealthReport {
     public static final String JOURNAL_FAILURE = "stats.engine.journal_failure";
     /** The statistic with the result of {@code MissedMessages.report}. */
     public static final String MISSED = "stats.engine.missed_messages";
+    /** The statistic with the version of the running engine. */
+    public static final String VERSION = "stats.engine.version";
     /** The prefix of the keys that replicas write to the configuration map. */
     public static final String REPLICAS = "replica.";
     /** The statistics in a report. */
     public static final List<String> STATISTICS = List.of(
+            VERSION,
             LAG,
             OBSTACLE,
             LONGEST_GAP,

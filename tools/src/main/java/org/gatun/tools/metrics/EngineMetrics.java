@@ -13,6 +13,7 @@ import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.observe.MemberVersion;
 import org.gatun.tools.observe.Protection;
 
 /**
@@ -24,6 +25,13 @@ final class EngineMetrics {
             MetricFamily.gauge("corosync_up", "", "1 if the engine on this host responds");
     private static final MetricFamily MEMBER = MetricFamily.gauge(
             "corosync_member", "", "1 if the node is a member of this node's ring", "node_id", "node");
+    private static final MetricFamily VERSION = MetricFamily.gauge(
+            "corosync_member_version",
+            "",
+            "1 for the running and the installed version of each Gatun member that has replied",
+            "node_id",
+            "version",
+            "installed");
     private static final MetricFamily TOKEN_TIMEOUT =
             MetricFamily.gauge("corosync_token_timeout_seconds", "seconds", "Effective token timeout");
     private static final MetricFamily PROTECTION = MetricFamily.gauge(
@@ -72,6 +80,7 @@ final class EngineMetrics {
     static final List<MetricFamily> DERIVED = List.of(
             UP,
             MEMBER,
+            VERSION,
             TOKEN_TIMEOUT,
             PROTECTION,
             FORWARD_SECRECY,
@@ -118,6 +127,11 @@ final class EngineMetrics {
                 TOKEN_TIMEOUT, EngineState.number(state.settings().get("runtime.config.totem.token")) / MILLIS_PER_S);
         addQuorum(families, state);
         addLinks(families, state);
+        for (final int id : state.members()) {
+            MemberVersion.of(state, id)
+                    .ifPresent(version -> families.put(
+                            VERSION, 1, Integer.toUnsignedString(id), version.running(), version.installed()));
+        }
         addProtection(families, state);
         state.statistics().forEach((key, value) -> addStatistic(families, state, key, value));
         clients.endScrape();

@@ -72,6 +72,12 @@ public final class ConfigDrift {
                 Finding.DEVICE,
                 "the quorum device still has its old settings on %s: %s. Restart corosync-qdevice there",
                 _ -> risk.ofDeviceRestart());
+        drift.checkEach(
+                "restart-pending",
+                Finding.INSTALLED,
+                "the engine on %s runs on files that have been replaced by version %s. "
+                        + "Run gatun switch there, on one node at a time",
+                _ -> Optional.empty());
         drift.compareMembers();
         return drift.problems;
     }

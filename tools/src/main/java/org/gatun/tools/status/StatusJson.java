@@ -18,6 +18,7 @@ import org.gatun.tools.observe.ClusterHealth.Problem;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.LinkMatrix;
 import org.gatun.tools.observe.LinkProblems;
+import org.gatun.tools.observe.MemberVersion;
 import org.gatun.tools.observe.ProcessGroup;
 import org.gatun.tools.observe.Protection;
 import org.gatun.tools.observe.QuorumDevice;
@@ -124,6 +125,7 @@ public final class StatusJson {
     }
 
     private static Json node(final EngineState state, final LinkMatrix matrix, final int id) {
+        final Optional<MemberVersion> version = MemberVersion.of(state, id);
         // The links of a large ring would not fit into the exporter's heap all at once.
         final Supplier<List<Json>> links =
                 () -> matrix.entries(id).map(StatusJson::link).toList();
@@ -134,6 +136,8 @@ public final class StatusJson {
                 .put("member", state.members().contains(id))
                 .put("votes", Optional.ofNullable(state.votes().get(id)).map(VoteQuorumInfo::votes))
                 .put("quorum_device", QuorumDevice.of(state).flatMap(device -> device.vote(id)))
+                .put("version", version.map(MemberVersion::running))
+                .put("installed_version", version.map(MemberVersion::installed))
                 .put("links", links)
                 .put("protection", Protection.ofPeer(state, id).map(Protection::id));
     }

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.LinkMatrix;
+import org.gatun.tools.observe.MemberVersion;
 import org.gatun.tools.observe.ProcessGroup;
 import org.gatun.tools.observe.Protection;
 import org.gatun.tools.observe.QuorumDevice;
@@ -64,6 +66,7 @@ public final class StatusText {
                 + state.label(state.localNodeId()));
         QuorumDevice.of(state).ifPresent(device -> lines.add(device.summary()));
         NodeTable.of(state, new LinkMatrix(state), width).forEach(row -> lines.add(row.text()));
+        addVersions(lines, state);
         addProtection(lines, state);
         final List<ProcessGroup> groups = ProcessGroup.of(state);
         if (!groups.isEmpty()) {
@@ -87,6 +90,17 @@ public final class StatusText {
         return lines.stream()
                 .map(line -> TerminalText.printable(line).stripTrailing())
                 .toList();
+    }
+
+    private static void addVersions(final List<String> lines, final EngineState state) {
+        final Map<String, List<Integer>> members = new TreeMap<>();
+        for (final int id : state.members()) {
+            MemberVersion.of(state, id)
+                    .ifPresent(version -> members.computeIfAbsent(version.running(), _ -> new ArrayList<>())
+                            .add(id));
+        }
+        members.forEach((version, ids) -> lines.add("Running Gatun " + version + " on "
+                + (ids.size() == state.members().size() ? "all members" : NodeIdFormat.named(ids))));
     }
 
     private static void addProtection(final List<String> lines, final EngineState state) {

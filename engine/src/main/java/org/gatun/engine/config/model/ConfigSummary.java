@@ -52,7 +52,9 @@ public record ConfigSummary(Map<String, String> settings, Map<Finding, String> f
         /** The keys that have changed since the quorum device has read them. */
         DEVICE,
         /** If the file changes nodes or votes: the quorum and the members' votes, without and then with the device's vote. */
-        VOTES;
+        VOTES,
+        /** The version that has replaced the files of the running engine. It may be the same. */
+        INSTALLED;
 
         private String label() {
             return name().toLowerCase(Locale.ROOT);

@@ -1,16 +1,13 @@
 package org.gatun.engine.runtime.daemon;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.parser.KeyTypes;
+import org.gatun.engine.runtime.Installation;
 import org.gatun.natives.knet.KnetSupportedAlgorithms;
 
 /**
@@ -92,13 +89,7 @@ public record DaemonOptions(Path configurationFile, Optional<Path> lockFile, boo
 
     /** Returns the version that the build wrote into the resources. */
     public static String version() {
-        final Properties properties = new Properties();
-        try (InputStream in = DaemonOptions.class.getResourceAsStream("version.properties")) {
-            properties.load(in);
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return properties.getProperty("version");
+        return Installation.runningVersion();
     }
 
     private static void showVersion(final PrintStream out) {
