@@ -8,6 +8,7 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.gatun.test.hosts.TestPrerequisite;
+import org.gatun.test.votequorum.VoteComparison;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -63,6 +64,12 @@ final class CompareCommand implements Callable<Integer> {
             description = "like --pacemaker, with these schedules instead of seeds: ${COMPLETION-CANDIDATES}")
     private List<PacemakerScenario> scenarios = List.of();
 
+    @Option(
+            names = "--votes",
+            description =
+                    "compare each node's settled votes and quorum on a C and a Gatun ring; twelve consecutive seeds cover all options of votequorum")
+    private boolean votes;
+
     private ChaosComparison total = new ChaosComparison(List.of());
     private int unjudged;
 
@@ -70,6 +77,9 @@ final class CompareCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         TestPrerequisite.require(TestPrerequisite.NFTABLES);
+        if (votes) {
+            return VoteComparison.run(seed, seeds, 2 * jobs, System.out::println) ? 0 : 1;
+        }
         if (pacemaker || !scenarios.isEmpty()) {
             final List<PacemakerPlan> plans = scenarios.isEmpty()
                     ? LongStream.range(seed, seed + seeds)
