@@ -160,6 +160,18 @@ final class SafetyTest {
         assertTrue(stallMs < 4 * 433, stallMs + " ms");
     }
 
+    /** The first reload adds a second link, and the second one would remove it while the first link is down. */
+    @Test
+    void shouldRepeatAReloadThatWasRefusedWhileTheRemainingLinkWasDown() {
+        final ClusterPlan plan = new ClusterPlan(1, 2);
+        plan.links = 1;
+        final List<Fault> faults = List.of(
+                Fault.ofPaths(FaultKind.RELOAD, List.of(), 0, 0).during(0, 3000),
+                new Fault(FaultKind.CUT, 6000, 18_000, List.of(), Fault.paths(2, (_, _) -> true), 0, 0),
+                Fault.ofPaths(FaultKind.RELOAD, List.of(), 0, 0).during(15_000, 18_000));
+        assertEquals(List.of(), checkedHistory(play(plan, faults)).views);
+    }
+
     /** The token is not held when the outage begins, so the timeouts end 22 s later. */
     @ParameterizedTest
     @CsvSource({"2, 1, false, 17500", "2, 1, true, 21000", "2, 2, true, 20000", "3, 1, true, 19000"})

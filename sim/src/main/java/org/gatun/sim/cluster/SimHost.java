@@ -303,6 +303,14 @@ public final class SimHost implements SimWorld.Host {
                 || links.all().stream().allMatch(link -> links.state(link).up());
     }
 
+    /** Returns whether link 0, which no reload removes, is up to all nodes. */
+    public boolean isConnectedOnFirstLink() {
+        final KnetLinkStatusSource links = engine.transport.knetLinks();
+        return links == null
+                || links.all().stream()
+                        .allMatch(link -> link.link() != 0 || links.state(link).up());
+    }
+
     /** Returns whether the engine has refused its last reload, because that would have cut it off from a member. */
     public boolean hasRefusedToRemoveLastLink() {
         final String error = engine.keys.getString("config.reload_error_message");

@@ -106,6 +106,14 @@ public final class FaultyNetwork {
         pathsOf(fault).forEach(path -> path.faults.add(fault));
     }
 
+    /** Returns whether a fault is active on any path. */
+    public boolean isImpaired() {
+        return Arrays.stream(paths)
+                .flatMap(Arrays::stream)
+                .flatMap(Arrays::stream)
+                .anyMatch(path -> !path.faults.isEmpty());
+    }
+
     /** Ends a fault. Datagrams that it has delayed remain in flight, and later ones overtake them. */
     public void repair(final Fault fault) {
         for (final Path path : pathsOf(fault)) {

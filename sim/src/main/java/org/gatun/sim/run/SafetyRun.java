@@ -122,9 +122,16 @@ final class SafetyRun implements SimObserver {
                     "a ring of all nodes",
                     recoveryDeadlineMs(),
                     () -> hosts.stream().allMatch(host -> host.isQuorateInRingOf(plan.nodes())));
-            if (!history.views.isEmpty()
-                    || faults.stream().anyMatch(fault -> fault.kind().isNetworkFault())
-                            && hosts.stream().anyMatch(SimHost::hasRefusedToRemoveLastLink)) {
+            final boolean wasRefused =
+                    faults.stream().anyMatch(fault -> fault.kind().isNetworkFault())
+                            && hosts.stream().anyMatch(SimHost::hasRefusedToRemoveLastLink);
+            if (wasRefused) {
+                cluster.await(
+                        "the repair of link 0",
+                        recoveryDeadlineMs(),
+                        () -> hosts.stream().allMatch(SimHost::isConnectedOnFirstLink));
+            }
+            if (wasRefused || !history.views.isEmpty()) {
                 // A node outside the ring misses a reload, as with C corosync. A node whose remaining link is down
                 // refuses it. In both cases the administrator repeats it after the repair.
                 hosts.getFirst().clients.requestReload();
