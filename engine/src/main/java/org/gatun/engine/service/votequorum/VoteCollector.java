@@ -19,6 +19,7 @@ import org.gatun.engine.config.model.NodeIds;
  *  collecting  node information                            collecting  keep it
  *  collecting  that of the last member                     idle        count what was kept
  *  collecting  the round ends, a reconfiguration, is full  idle        count what was kept
+ *  collecting  another ring interrupts the round           idle        drop it, except that of leaving nodes
  * </pre>
  *
  * Confined to the ring thread.

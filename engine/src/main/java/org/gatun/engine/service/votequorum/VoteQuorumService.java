@@ -404,8 +404,13 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
 
     @Override
     public void syncInit(final int[] transitional, final int[] members, final RingId ring) {
-        countCollected();
-        if (context.control().supportsSafeDelivery()) {
+        // What an interrupted round has collected depends on the order of arrival. Only a leaving node sends nothing
+        // again.
+        collector.take().stream()
+                .filter(info -> info.has(VoteNode.FLAG_LEAVING))
+                .forEach(this::countOne);
+        final boolean isGatunOnly = context.control().supportsSafeDelivery();
+        if (isGatunOnly) {
             collector.begin(members);
         }
         synchronising = true;

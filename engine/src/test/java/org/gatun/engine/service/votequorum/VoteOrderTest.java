@@ -168,6 +168,39 @@ final class VoteOrderTest {
         }
     }
 
+    @Test
+    void shouldKeepTheQuorumOfAMajorityThroughInterruptedSynchronisations() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            final Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+            final History history = new History(random.nextInt(3, 6), Map.of("wait_for_all", on()), List.of());
+            final InMemoryQuorumCluster cluster = history.start();
+            final List<Integer> ids =
+                    new ArrayList<>(Arrays.stream(history.all()).boxed().toList());
+            final int needed = history.size() / 2 + 1;
+            for (int change = 1; change <= STEPS; change++) {
+                Collections.shuffle(ids, random);
+                final int[] majority =
+                        ids.stream().limit(needed).mapToInt(id -> id).sorted().toArray();
+                final boolean keepsAQuorateMember = Arrays.stream(majority).anyMatch(cluster::isQuorate);
+                if (!keepsAQuorateMember) {
+                    break;
+                }
+                cluster.wire().install(majority);
+                ids.stream().skip(needed).forEach(cluster.wire()::install);
+                if (change % 3 == 1) {
+                    cluster.wire().run();
+                    assertTrue(Arrays.stream(majority).allMatch(cluster::isQuorate), "seed " + seed);
+                } else {
+                    final int visits = random.nextInt(2 * history.size(), 5 * history.size());
+                    IntStream.range(0, visits)
+                            .forEach(visit -> cluster.node(1 + visit % history.size())
+                                    .ring()
+                                    .visit());
+                }
+            }
+        }
+    }
+
     /** The C members count each message as it arrives, and all members must reach the same conclusions from it. */
     @Test
     void shouldCountOnArrivalInAMixedRing() {
