@@ -208,6 +208,10 @@ public final class CpgService extends Service {
         final boolean isMailbox = request.length() == MailboxMessages.JOIN_LENGTH;
         final long incarnation = incarnationOf(request);
         final int pid = isMailbox ? MailboxMessages.pid(incarnation) : request.getInt(CpgMessages.REQUEST_PID);
+        if (isMailbox != MailboxMessages.isMailbox(pid, incarnation)) {
+            // The other nodes would take this client for a mailbox.
+            return CsError.INVALID_PARAM;
+        }
         final CpgGroup known = groups.find(request, CpgMessages.REQUEST_GROUP);
         final CpgConnection other = known == null ? null : known.connectionOf(pid);
         if (other != null) {

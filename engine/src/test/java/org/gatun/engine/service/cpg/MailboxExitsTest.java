@@ -70,10 +70,10 @@ final class MailboxExitsTest {
     }
 
     @Test
-    void shouldIgnoreExitOfImpostor() {
+    void shouldRefuseAnImpostorAndIgnoreItsExit() {
         final long victim = new CpgClient(one, 101).joinAsMailbox("g");
         final CpgClient impostor = new CpgClient(two, MailboxMessages.pid(victim));
-        assertEquals(CsError.OK, impostor.joinAs("g", victim));
+        assertEquals(CsError.INVALID_PARAM, impostor.joinAs("g", victim));
 
         impostor.session().exit();
         impostor.disconnect();
