@@ -12,13 +12,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.gatun.engine.service.journal.JournalField;
 
 /**
  * Decides which links the entries of one occasion show to be faulty. A silent link alone is no evidence, because its peer may
  * have been paused or dead. The other end must have found it silent too, or another link to that peer must have worked. A link
- * is degraded only by comparison with its own replies, so that is evidence by itself. Immutable.
+ * is degraded only by comparison with its own replies, so that is evidence by itself. Nothing counts against the links of a node that
+ * has reported a pause. Immutable.
  */
 final class LinkFaults {
     /** A node looks at its links once a second, and needs up to another to rate them. */
@@ -37,8 +39,10 @@ final class LinkFaults {
     private final Set<Path> down = new HashSet<>();
     private final Set<Path> faulty = new HashSet<>();
 
-    LinkFaults(final List<Observation> reports) {
-        silent = paths(reports, DOWN_LINKS);
+    LinkFaults(final List<Observation> reports, final List<Integer> paused) {
+        final Predicate<Path> wasPaused = path -> paused.contains(path.from) || paused.contains(path.to);
+        silent = new HashSet<>(paths(reports, DOWN_LINKS));
+        silent.removeIf(wasPaused);
         used = paths(reports, USED_LINKS);
         for (final Path path : silent) {
             if (silent.contains(new Path(path.link, path.to, path.from))
@@ -48,11 +52,12 @@ final class LinkFaults {
         }
         faulty.addAll(down);
         paths(reports, DEGRADED_LINKS).forEach(path -> faulty.add(path.undirected()));
+        faulty.removeIf(wasPaused);
     }
 
     /** Returns the earliest time at which the change of an entry about links may have happened. */
     static long onsetMs(final Observation change) {
-        return change.orderMs - change.entry.number(SILENT);
+        return change.orderMs - Math.max(0, change.entry.number(SILENT));
     }
 
     static Set<Path> paths(final List<Observation> reports, final JournalField field) {

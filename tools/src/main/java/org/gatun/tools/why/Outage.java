@@ -32,6 +32,7 @@ import org.gatun.engine.service.journal.JournalEntry.Kind;
  */
 final class Outage {
     private final OutageEvidence evidence;
+    private final LinkFaults links;
     private final List<Observation> reports;
     private final List<List<Observation>> sides;
     private final Observation first;
@@ -39,8 +40,9 @@ final class Outage {
     private final Set<Integer> involved = new TreeSet<>(Integer::compareUnsigned);
     private final List<String> details = new ArrayList<>();
 
-    Outage(final OutageEvidence evidence, final HostNames names) {
+    Outage(final OutageEvidence evidence, final LinkFaults links, final HostNames names) {
         this.evidence = evidence;
+        this.links = links;
         this.names = names;
         reports = evidence.reports;
         sides = evidence.sides;
@@ -157,6 +159,7 @@ final class Outage {
                 details.add("No journal shows whether " + names.of(unknown) + " had quorum.");
             }
         } else if (first.entry.left().isEmpty()) {
+            links.clause(names).ifPresent(clauses::addFirst);
             if (clauses.isEmpty()) {
                 Symptoms.lagClause(reports, names).ifPresent(clauses::add);
             }

@@ -8,6 +8,7 @@ import static org.gatun.engine.service.journal.JournalField.DROPPED;
 import static org.gatun.engine.service.journal.JournalField.JOINED;
 import static org.gatun.engine.service.journal.JournalField.MEMBERS;
 import static org.gatun.engine.service.journal.JournalField.NODE;
+import static org.gatun.engine.service.journal.JournalField.PAUSE;
 import static org.gatun.engine.service.journal.JournalField.QUORUM;
 import static org.gatun.engine.service.journal.JournalField.RING;
 import static org.gatun.engine.service.journal.JournalField.SILENT;
@@ -96,7 +97,8 @@ public final class Timeline {
                         select(OutageEvidence::endsRing), one -> one.oldRing.isEmpty() ? one : one.oldRing)
                 .values()) {
             final OutageEvidence evidence = new OutageEvidence(reports);
-            add(evidence.first(), new Outage(evidence, namesAt(reports.getFirst())).explain());
+            final LinkFaults links = linkFaultsDuring(evidence.first(), reports);
+            add(evidence.first(), new Outage(evidence, links, namesAt(reports.getFirst())).explain());
         }
         group(select(one -> one.entry.has(JOINED) && !isBriefStart(one)), one -> one.ring)
                 .values()
@@ -299,20 +301,32 @@ public final class Timeline {
     /** Explains a stall by the links first, because a failed link also makes healthy nodes miss messages. */
     private String stall(final List<Observation> reports, final HostNames then) {
         final Observation first = reports.getFirst();
-        final List<Observation> evidence = new ArrayList<>(reports);
-        linkChanges.stream()
-                .filter(one -> one.orderMs >= first.orderMs - first.stoppedMs())
-                .filter(one -> LinkFaults.onsetMs(one) <= first.orderMs + LinkFaults.DETECTION_MS)
-                .forEach(evidence::add);
-        final Optional<String> links = new LinkFaults(evidence).clause(then);
+        final Optional<String> links = linkFaultsDuring(first, reports).clause(then);
         final List<String> causes = new ArrayList<>(links.stream().toList());
         causes.addAll(Symptoms.ownFaults(reports, then));
         if (causes.isEmpty()) {
-            causes.add(Symptoms.lagClause(reports, then).orElse("the token was late on " + then.of(nodes(reports))));
+            causes.add(Symptoms.lagClause(reports, then).orElse("the token was late"));
         }
         return HostNames.and(causes) + "; members and quorum did not change; service stopped for "
                 + Observation.duration(first.stoppedMs())
                 + (links.isPresent() ? "" : Symptoms.onLagging(reports, then));
+    }
+
+    /** Returns the faults of links in the time for which service had stopped before an entry. */
+    private LinkFaults linkFaultsDuring(final Observation end, final List<Observation> reports) {
+        final long fromMs = end.orderMs - end.stoppedMs();
+        final List<Observation> evidence = new ArrayList<>(reports);
+        linkChanges.stream()
+                .filter(one -> one.orderMs >= fromMs)
+                .filter(one -> LinkFaults.onsetMs(one) <= end.orderMs + LinkFaults.DETECTION_MS)
+                .forEach(evidence::add);
+        return new LinkFaults(evidence, pausedBetween(fromMs, end.orderMs));
+    }
+
+    private List<Integer> pausedBetween(final long fromMs, final long toMs) {
+        return nodes(select(one -> one.entry.has(PAUSE)
+                && one.orderMs + LinkFaults.DETECTION_MS >= fromMs
+                && one.orderMs - one.stoppedMs() <= toMs));
     }
 
     /** Adds an event for each occasion on which links failed, and for each on which some of those recovered. */
@@ -325,7 +339,8 @@ public final class Timeline {
             }
             final List<Observation> occasion = linkChanges.subList(from, to);
             final HostNames then = namesAt(occasion.getFirst());
-            final LinkFaults faults = new LinkFaults(occasion);
+            final LinkFaults faults =
+                    new LinkFaults(occasion, pausedBetween(LinkFaults.onsetMs(occasion.getFirst()), endMs));
             faulty.addAll(faults.faulty());
             faults.clause(then)
                     .ifPresent(clause ->

@@ -217,10 +217,36 @@ final class TimelineTest {
         assertEvents("10 beta paused for 2.9 s; members and quorum did not change; service stopped for 3.0 s.");
     }
 
+    /** A node that resumes answers only some of the pings that have queued up. */
+    @Test
+    void shouldNotTakeThePingsThatAPausedNodeMissedForALossyLink() {
+        final String stall = "stall; at 13000; ring 1.8; stopped 3000";
+        record(1, stall, "link; at 13900; ring 1.8; degraded-links 1:2", "link; at 40000; ring 1.8; up-links 1:2");
+        record(2, stall + "; pause 2900");
+        assertEvents("10 beta paused for 2.9 s; members and quorum did not change; service stopped for 3.0 s.");
+    }
+
+    @Test
+    void shouldNameTheLinkThatCostARingItsToken() {
+        final String formed =
+                "formed; at 14000; ring 1.c; before 1.8; members 1 2 3; token 3000; stopped 4000; quorum yes; was yes; down-links ";
+        record(1, formed + "0:2");
+        record(2, formed + "0:1 0:3");
+        record(3, formed + "0:2");
+        assertEvents(
+                "10 link 0 of beta was down, the token was lost and the same nodes formed a new ring; alpha, beta and gamma kept quorum; service stopped for 4.0 s.");
+    }
+
+    @Test
+    void shouldIgnoreASilenceOfNegativeLength() {
+        record(1, "link; at 12000; ring 1.8; down-links 0:2; silent -9000");
+        assertEvents();
+    }
+
     @Test
     void shouldNotBlameANodeThatNoOtherSawLackAMessage() {
         record(1, "stall; at 12000; ring 1.8; stopped 2000; lagging 1");
-        assertEvents("10 the token was late on alpha; members and quorum did not change; service stopped for 2.0 s.");
+        assertEvents("10 the token was late; members and quorum did not change; service stopped for 2.0 s.");
     }
 
     @Test
@@ -234,7 +260,7 @@ final class TimelineTest {
         assertEvents(
                 "10 link 0 was down between alpha, beta and gamma" + effect,
                 "20 link 1 of gamma was down" + effect,
-                "30 the token was late on alpha" + effect);
+                "30 the token was late" + effect);
     }
 
     @Test

@@ -377,7 +377,10 @@ public final class JournalRecorder implements Agent {
                     .with(AT, wallClockMs.getAsLong() - ended.agoMs())
                     .withLinks(DOWN_LINKS, downLinks));
             downLinks = List.of();
-        } else if ((stalls.isStalled() && change == null && findDownLinks()) || hasChanged) {
+            return;
+        }
+        final boolean isStalledWithinRing = stalls.isStalled() && change == null;
+        if ((isStalledWithinRing && findDownLinks()) || hasChanged) {
             publish();
         }
     }

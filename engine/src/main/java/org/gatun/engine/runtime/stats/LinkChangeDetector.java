@@ -73,17 +73,22 @@ final class LinkChangeDetector {
         final Map<KnetLink, Status> before = known;
         final List<KnetLink> changed = new ArrayList<>();
         known = new HashMap<>();
-        for (final KnetLink link : linksTo(members)) {
+        for (final KnetLink link :
+                linksTo(members).stream().filter(links::isRated).toList()) {
             final Status old = before.get(link);
-            final Status now = links.isRated(link) ? new Status(state(link), has(link, "in_use")) : null;
-            if (now != null && (old != null || now.state != State.DOWN)) {
+            final Status now = new Status(state(link), has(link, "in_use"));
+            if (old != null || now.state != State.DOWN) {
                 known.put(link, now);
             }
             if (old != null && !old.equals(now)) {
                 changed.add(link);
             }
         }
-        return changed.isEmpty() ? Optional.empty() : Optional.of(entryOf(changed, before));
+        return changed.isEmpty()
+                ? Optional.empty()
+                : Optional.of(entryOf(changed, before))
+                        .filter(entry -> !entry.links(DOWN_LINKS, DEGRADED_LINKS, UP_LINKS, USED_LINKS)
+                                .isEmpty());
     }
 
     private JournalEntry entryOf(final List<KnetLink> changed, final Map<KnetLink, Status> before) {
@@ -93,6 +98,8 @@ final class LinkChangeDetector {
         final Set<Integer> peers = changed.stream().map(KnetLink::nodeId).collect(Collectors.toSet());
         final List<KnetLink> used = known.keySet().stream()
                 .filter(link -> peers.contains(link.nodeId()) && known.get(link).isInUse)
+                .filter(link ->
+                        byState.getOrDefault(State.DOWN, List.of()).stream().allMatch(silent -> outlasts(link, silent)))
                 .sorted()
                 .toList();
         final JournalEntry entry = new JournalEntry(JournalEntry.Kind.LINK)
@@ -101,8 +108,20 @@ final class LinkChangeDetector {
                 .withLinks(UP_LINKS, byState.getOrDefault(State.UP, List.of()))
                 .withLinks(USED_LINKS, used);
         final long pongAgeNs = entry.links(DOWN_LINKS, DEGRADED_LINKS).stream()
-                .mapToLong(link -> polledNs - links.statistic(link, "last_pong_ns"))
+                .mapToLong(this::pongAgeNs)
                 .reduce(0, Math::max);
         return entry.with(SILENT, pongAgeNs / 1_000_000);
+    }
+
+    /**
+     * Returns false if both links lead to a peer that may have stopped answering altogether. A link is overdue after two ping
+     * intervals, and the last pongs of such a peer are at most one interval apart.
+     */
+    private boolean outlasts(final KnetLink link, final KnetLink silent) {
+        return link.nodeId() != silent.nodeId() || 2 * pongAgeNs(link) < pongAgeNs(silent);
+    }
+
+    private long pongAgeNs(final KnetLink link) {
+        return polledNs - links.statistic(link, "last_pong_ns");
     }
 }

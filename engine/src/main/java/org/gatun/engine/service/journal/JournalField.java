@@ -45,7 +45,7 @@ public enum JournalField {
     DEGRADED_LINKS(Type.LINKS),
     /** Those that have just recovered from either. */
     UP_LINKS(Type.LINKS),
-    /** The links that now carry the data to the members whose links have changed. */
+    /** The links that now carry the data to the members whose links have changed, unless they are silent too. */
     USED_LINKS(Type.LINKS),
     /** How long the failed links had been silent. They failed within a ping interval after that began. */
     SILENT(Type.NUMBER),
