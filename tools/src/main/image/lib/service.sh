@@ -260,14 +260,8 @@ restart_with() {
   return $status
 }
 
-# Prints the ids of the members whose engines run on replaced files.
-outdated_members() {
-  query corosync-cmapctl -m stats stats.engine.node |
-    sed -n 's/^stats\.engine\.node\([0-9]*\)\.configuration .*;installed=.*/\1/p' | sort | comm -12 - <(members)
-}
-
-local_node_id() { query corosync-cfgtool -s | sed -n 's/^Local node ID \([0-9]*\).*/\1/p'; }
-is_outdated() { outdated_members | grep -qxF "$(local_node_id)"; }
+# Succeeds if the files of the running engine have been replaced. It need not respond.
+is_outdated() { [[ $(readlink "/proc/$(property $unit MainPID)/exe") = *' (deleted)' ]]; }
 
 restart_other_services() { ! has_systemd || systemctl try-restart gatun-metrics.service 'gatun-store@*.service'; }
 

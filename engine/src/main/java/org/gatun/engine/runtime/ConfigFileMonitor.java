@@ -81,9 +81,13 @@ final class ConfigFileMonitor {
     /** Records a successful reload, which leaves only the differences in the keys that it has ignored, and an upgrade. */
     void onReload(final List<String> ignored) {
         invalidate();
-        final Map<Finding, String> left = new EnumMap<>(Map.of(Finding.RESTART, someOf(ignored)));
-        left.compute(Finding.INSTALLED, (kind, _) -> findings.get(kind));
-        findings = Map.copyOf(left);
+        findings = besidesUpgrade(Finding.RESTART, someOf(ignored));
+    }
+
+    /** Returns one finding, and that of an upgrade, which only a restart ends. */
+    private Map<Finding, String> besidesUpgrade(final Finding finding, final String text) {
+        final String installed = findings.get(Finding.INSTALLED);
+        return installed == null ? Map.of(finding, text) : Map.of(finding, text, Finding.INSTALLED, installed);
     }
 
     Map<Finding, String> findings() {
@@ -98,7 +102,7 @@ final class ConfigFileMonitor {
     void poll(final Reader reader, final BlockingTaskExecutor background, final int[] members) {
         if (busyPolls++ > 0) {
             if (busyPolls > OVERDUE_POLLS) {
-                publish(Map.of(Finding.INVALID, "the disk or a name server does not respond"));
+                publish(besidesUpgrade(Finding.INVALID, "the disk or a name server does not respond"));
             }
             return;
         }
