@@ -38,7 +38,7 @@ public interface QuorumRule {
     Outcome apply(int[] partition);
 
     /** Returns whether the node has a quorum to lose. */
-    default boolean isQuorate() {
+    default boolean hasQuorumToLose() {
         return this != NONE && this != INQUORATE;
     }
 

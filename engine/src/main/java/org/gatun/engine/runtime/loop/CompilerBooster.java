@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  *  boosted  not runnable                                            normal: the highest nice priority
  * </pre>
  *
- * A boost takes nothing from ordinary processes, because they had no CPU either. One instance watches one compiler
+ * A boost begins only if ordinary processes had no CPU either, and lasts until the compiler's queue is empty. One instance watches one compiler
  * thread. Confined to the booster's own thread; does not allocate while the state stays the same.
  */
 final class CompilerBooster {

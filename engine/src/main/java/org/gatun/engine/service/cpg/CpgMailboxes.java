@@ -51,7 +51,7 @@ final class CpgMailboxes {
         this.groups = groups;
     }
 
-    /** Returns whether a JOIN_LIST is for {@link #onMulticast}. */
+    /** Returns whether a JOIN_LIST is for {@link #onMessage}. */
     static boolean matches(final MessageReader list) {
         return list.length() >= DATA
                 && list.getInt(RequestHeader.SIZE) == CpgExecMessages.ENTRIES
@@ -104,7 +104,7 @@ final class CpgMailboxes {
                 CpgExecMessages.JOIN_LIST, CpgExecMessages.ENTRIES, MessageKind.AGREED, head, data, offset, length);
     }
 
-    void onMulticast(final MessageReader message, final int nodeId) {
+    void onMessage(final MessageReader message, final int nodeId) {
         final long from = message.getLong(FROM);
         if (message.getInt(TYPE) == JOIN && GroupTable.isValidName(message, GROUP)) {
             delivery.join(new CpgGroupMember(nodeId, MailboxMessages.pid(from), from, groups.intern(message, GROUP)));

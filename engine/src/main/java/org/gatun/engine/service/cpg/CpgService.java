@@ -89,7 +89,7 @@ public final class CpgService extends Service {
         context.onMessage(CpgExecMessages.LEAVE, CpgExecMessages.JOIN_LENGTH, delivery::onLeave);
         context.onMessage(CpgExecMessages.JOIN_LIST, CpgExecMessages.ENTRIES, (message, nodeId) -> {
             if (CpgMailboxes.matches(message)) {
-                mailboxes.onMulticast(message, nodeId);
+                mailboxes.onMessage(message, nodeId);
             } else {
                 exchange.onJoinList(message, nodeId);
             }

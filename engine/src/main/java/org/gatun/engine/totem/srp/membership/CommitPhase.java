@@ -68,7 +68,7 @@ public final class CommitPhase {
 
     /** Called for each new rule, because a quorum device may cast its vote after the synchronisation. */
     public void onQuorumRuleChanged() {
-        if (ring.quorumRule().isQuorate()) {
+        if (ring.quorumRule().hasQuorumToLose()) {
             quorateSeq = Math.max(quorateSeq, reportedSeq);
         }
     }

@@ -159,7 +159,7 @@ public final class FencingDeadline {
     }
 
     private void onEvicted(final long nowNs) {
-        if (state != State.STOPPED && ring.quorumRule().isQuorate()) {
+        if (state != State.STOPPED && ring.quorumRule().hasQuorumToLose()) {
             isEvicted = true;
             // The last token may be much older than it seemed, if it was queued during a pause.
             deadlineNs = nowNs + Math.min(deadlineNs - nowNs, ring.detector.consensusNs());

@@ -118,7 +118,7 @@ public final class Recovery {
     }
 
     private boolean isQuorum(final NodeSet nodes) {
-        return ring.quorumRule().isQuorate() && ring.keepsQuorum(nodes);
+        return ring.quorumRule().hasQuorumToLose() && ring.keepsQuorum(nodes);
     }
 
     /** Returns the retransmission flag for the representative's first token on the new ring. */

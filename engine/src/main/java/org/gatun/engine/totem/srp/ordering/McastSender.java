@@ -483,7 +483,7 @@ public final class McastSender {
         if (ring.state() == RingState.OPERATIONAL
                 && !waitingTransAck
                 && ring.usesReservations()
-                && ring.quorumRule().isQuorate()
+                && ring.quorumRule().hasQuorumToLose()
                 && !ring.quorumRule().allowsDisjointQuorums()) {
             McastMessage.setUniform(frame, seq, dependency(), receiveWindow.aru(), request);
         }

@@ -119,7 +119,7 @@ public final class ReceiveWindow {
         if (sender >= 0) {
             ring.counters.missed.onReceived(sender);
             if (misses > 0 && misses >= missesBeforeRequest()) {
-                ring.counters.missed.onRetransmitted(sender);
+                ring.counters.missed.onMissed(sender);
             }
         }
     }

@@ -32,7 +32,7 @@ public final class MissedMessages {
     }
 
     /** Records that such a message has arrived only after this node requested its retransmission. */
-    public void onRetransmitted(final int sender) {
+    public void onMissed(final int sender) {
         missed[sender]++;
     }
 
