@@ -116,7 +116,8 @@ public final class ReceiveWindow {
 
     private void countArrival(final Frame frame, final int misses) {
         final int sender = ring.members().indexOf(McastMessage.systemFrom(frame));
-        if (sender >= 0) {
+        // Skips are short and many, and would hide the loss of long frames.
+        if (sender >= 0 && !McastMessage.isSkip(frame)) {
             ring.counters.missed.onReceived(sender);
             if (misses > 0 && misses >= missesBeforeRequest()) {
                 ring.counters.missed.onMissed(sender);

@@ -16,7 +16,7 @@ public final class MissedMessages {
 
     private static final int PERIODS = 3;
     /** A sound network loses far less, and the ring repairs that unnoticed. */
-    private static final int PERCENT_MIN = 2;
+    private static final int PERCENT_MIN = 1;
 
     // Indexed by the sender's position in the ring.
     private final long[] received = new long[NodeSet.MAX];
