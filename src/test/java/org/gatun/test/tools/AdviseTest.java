@@ -13,6 +13,7 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,6 +53,21 @@ class AdviseTest {
                                     .output());
                 }
             }
+        }
+    }
+
+    @Test
+    void shouldGiveUpOnARingThatStallsForLongerThanAMinute() {
+        try (Cluster cluster = new Cluster(new EngineMix("GG"), ClusterSettings.QUICK, 97).start()) {
+            cluster.engines()
+                    .forEach(engine ->
+                            engine.editConfiguration(text -> text.replaceFirst("token: \\d+", "token: 60000")));
+            cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
+            cluster.engine(2).pause();
+            final CommandRunner.Result result =
+                    cluster.engine(1).run(CheckoutPaths.gatun().toString(), "advise", "--seconds=2");
+            cluster.engine(2).resume();
+            assertTrue(result.output().contains("the ring has stalled"), result::output);
         }
     }
 

@@ -7,7 +7,6 @@ import java.util.Optional;
 import org.gatun.client.CsException;
 import org.gatun.engine.service.journal.JournalEntry;
 import org.gatun.engine.service.journal.JournalField;
-import org.gatun.tools.check.FailureDetectionTimeouts;
 import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.SurvivedGaps;
 import org.gatun.tools.check.TimeoutRecommendation;
@@ -45,8 +44,8 @@ public final class AdviseTool extends AdminTool {
     /** With fewer messages, the 99th percentile is a single stall. */
     private static final int MIN_MESSAGES = 100;
 
-    /** The time for a new ring to form and synchronise. */
-    private static final Duration FORMATION = Duration.ofSeconds(3);
+    /** Outlasts the exclusion of a failed node with the default timeouts. */
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(15);
 
     private long seconds = 10;
     private long minTokenMs = TimeoutRecommendation.MIN_TOKEN_MS;
@@ -98,13 +97,9 @@ public final class AdviseTool extends AdminTool {
         if (!isJson) {
             output().line("Measuring for " + seconds + " s ...").flush();
         }
-        // The exclusion of a failed node is no reason to give up, but anything much longer is.
-        final Duration stallTimeout = Duration.ofMillis(
-                        FailureDetectionTimeouts.of(atStart.keys()).failoverMs())
-                .plus(FORMATION);
         final LatencyResult result = LatencyProbe.measure(
                 endpoint(),
-                ProbeSettings.alone(Duration.ofSeconds(seconds), stallTimeout),
+                ProbeSettings.alone(Duration.ofSeconds(seconds), STALL_TIMEOUT),
                 atStart.isGatun(),
                 () -> {});
         final EngineState engine = findEngine().orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));

@@ -12,7 +12,7 @@ import org.gatun.engine.config.model.TotemTunables;
  */
 public record FailureDetectionTimeouts(long token, long consensus) {
     /** Returns the effective timeouts from an engine's keys. */
-    public static FailureDetectionTimeouts of(final ConfigMap keys) {
+    static FailureDetectionTimeouts of(final ConfigMap keys) {
         return new FailureDetectionTimeouts(
                 keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "token", 0),
                 keys.getU32(TotemTunables.EFFECTIVE_PREFIX + "consensus", 0));
