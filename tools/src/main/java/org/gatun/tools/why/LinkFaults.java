@@ -7,6 +7,7 @@ import static org.gatun.engine.service.journal.JournalField.USED_LINKS;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.gatun.engine.service.journal.JournalEntry.Kind;
 import org.gatun.engine.service.journal.JournalField;
 
 /**
@@ -28,31 +31,41 @@ final class LinkFaults {
 
     /** A link from one node to another. */
     record Path(int link, int from, int to) {
+        Path reversed() {
+            return new Path(link, to, from);
+        }
+
         /** Returns the same value for both ends. */
         Path undirected() {
             return new Path(link, Math.min(from, to), Math.max(from, to));
         }
     }
 
+    private final List<Observation> reports;
     private final Set<Path> silent;
     private final Set<Path> used;
     private final Set<Path> down = new HashSet<>();
     private final Set<Path> faulty = new HashSet<>();
 
-    LinkFaults(final List<Observation> reports, final List<Integer> paused) {
+    /**
+     * Weighs the entries of one occasion.
+     *
+     * @param known the links that were faulty before, each undirected. One that comes back counts as degraded at first
+     */
+    LinkFaults(final List<Observation> reports, final List<Integer> paused, final Set<Path> known) {
+        this.reports = reports;
         final Predicate<Path> wasPaused = path -> paused.contains(path.from) || paused.contains(path.to);
         silent = new HashSet<>(paths(reports, DOWN_LINKS));
         silent.removeIf(wasPaused);
         used = paths(reports, USED_LINKS);
         for (final Path path : silent) {
-            if (silent.contains(new Path(path.link, path.to, path.from))
-                    || !alternativesTo(path).isEmpty()) {
+            if (silent.contains(path.reversed()) || !alternativesTo(path).isEmpty()) {
                 down.add(path.undirected());
             }
         }
-        faulty.addAll(down);
         paths(reports, DEGRADED_LINKS).forEach(path -> faulty.add(path.undirected()));
-        faulty.removeIf(wasPaused);
+        faulty.removeIf(wasPaused.or(known::contains));
+        faulty.addAll(down);
     }
 
     /** Returns the earliest time at which the change of an entry about links may have happened. */
@@ -71,7 +84,8 @@ final class LinkFaults {
     private List<Integer> alternativesTo(final Path path) {
         return used.stream()
                 .filter(other -> other.undirected().equals(new Path(other.link, path.from, path.to).undirected()))
-                .filter(other -> other.link != path.link && !silent.contains(other))
+                .filter(other ->
+                        other.link != path.link && !silent.contains(other) && !silent.contains(other.reversed()))
                 .map(Path::link)
                 .toList();
     }
@@ -86,8 +100,33 @@ final class LinkFaults {
         final List<String> clauses = new ArrayList<>();
         byLink(faulty)
                 .forEach(same -> clauses.add(describe(
-                        same, same.stream().anyMatch(down::contains) ? "was down" : "lost or delayed packets", names)));
+                        same,
+                        same.stream().anyMatch(down::contains) ? wasDown(same) : "lost or delayed packets",
+                        names)));
         return clauses.isEmpty() ? Optional.empty() : Optional.of(HostNames.and(clauses));
+    }
+
+    /** Counts the flaps by the end that has recorded the most. A stall repeats what the entries about links say. */
+    private String wasDown(final List<Path> same) {
+        final List<Path> reported = reports.stream()
+                .filter(one -> one.is(Kind.LINK))
+                .flatMap(one -> paths(List.of(one), DOWN_LINKS).stream())
+                .filter(path -> same.contains(path.undirected()))
+                .toList();
+        final int times = reported.stream()
+                .mapToInt(path -> Collections.frequency(reported, path))
+                .max()
+                .orElse(1);
+        return times == 1 ? "was down" : "was down " + times + " times";
+    }
+
+    /** Returns the first entry that shows one of the faults, if there are any. */
+    Optional<Observation> firstReport() {
+        return reports.stream()
+                .filter(one -> Stream.of(DOWN_LINKS, DEGRADED_LINKS)
+                        .flatMap(field -> paths(List.of(one), field).stream())
+                        .anyMatch(path -> faulty.contains(path.undirected())))
+                .findFirst();
     }
 
     /** Returns a clause such as {@code ; traffic used link 1}, or an empty string if no other link was left. */

@@ -320,7 +320,7 @@ public final class Timeline {
                 .filter(one -> one.orderMs >= fromMs)
                 .filter(one -> LinkFaults.onsetMs(one) <= end.orderMs + LinkFaults.DETECTION_MS)
                 .forEach(evidence::add);
-        return new LinkFaults(evidence, pausedBetween(fromMs, end.orderMs));
+        return new LinkFaults(evidence, pausedBetween(fromMs, end.orderMs), Set.of());
     }
 
     private List<Integer> pausedBetween(final long fromMs, final long toMs) {
@@ -340,11 +340,11 @@ public final class Timeline {
             final List<Observation> occasion = linkChanges.subList(from, to);
             final HostNames then = namesAt(occasion.getFirst());
             final LinkFaults faults =
-                    new LinkFaults(occasion, pausedBetween(LinkFaults.onsetMs(occasion.getFirst()), endMs));
+                    new LinkFaults(occasion, pausedBetween(LinkFaults.onsetMs(occasion.getFirst()), endMs), faulty);
             faulty.addAll(faults.faulty());
-            faults.clause(then)
-                    .ifPresent(clause ->
-                            addLinkEvent(occasion.getFirst(), faults.faulty(), clause + faults.consequence()));
+            faults.firstReport()
+                    .ifPresent(first -> addLinkEvent(
+                            first, faults.faulty(), faults.clause(then).orElseThrow() + faults.consequence()));
             final Set<LinkFaults.Path> recovered = recovered(occasion);
             recovered.retainAll(faulty);
             faulty.removeAll(recovered);

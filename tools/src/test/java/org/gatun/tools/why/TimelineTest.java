@@ -238,6 +238,21 @@ final class TimelineTest {
     }
 
     @Test
+    void shouldCountFlapsAndNotTakeARepairForANewFault() {
+        final String down = "; ring 1.8; silent 2000; down-links 0:2; used-links 1:2";
+        record(
+                1,
+                "link; at 12000" + down,
+                "link; at 13000; ring 1.8; degraded-links 0:2",
+                "link; at 16000" + down,
+                "link; at 30000; ring 1.8; degraded-links 0:2",
+                "link; at 50000; ring 1.8; up-links 0:2");
+        assertEvents(
+                "10 link 0 was down 2 times between alpha and beta; traffic used link 1.",
+                "50 link 0 recovered between alpha and beta.");
+    }
+
+    @Test
     void shouldIgnoreASilenceOfNegativeLength() {
         record(1, "link; at 12000; ring 1.8; down-links 0:2; silent -9000");
         assertEvents();
