@@ -1,6 +1,7 @@
 package org.gatun.test.environment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -114,6 +115,25 @@ class CompilationTest {
             } finally {
                 neighbour.destroy();
             }
+        }
+    }
+
+    /** A packet can interrupt a compiler in the middle of installing a method, which the ring then calls in a loop. */
+    @Test
+    @Tag("latency")
+    void shouldKeepTheRingWhileItSharesOneCpuWithTheCompilers() {
+        final ClusterSettings settings =
+                ClusterSettings.DEFAULT.withTokenMs(3000).withRealTime(true);
+        try (Cluster cluster = Cluster.bridged(new EngineMix("GG"), settings).start()) {
+            final EngineUnderTest engine = cluster.engine(1);
+            CommandRunner.run("taskset", "-apc", "1", Long.toString(engine.pid()))
+                    .orThrow();
+            // This sends messages until C2 has begun and finished.
+            cluster.engine(2)
+                    .run(CheckoutPaths.gatun().toString(), "advise", "--seconds=16")
+                    .orThrow();
+            assertFalse(cluster.engine(2).log().toString().contains("A processor failed"), cluster::diagnosis);
+            awaitOptimized(engine, "SocketTransport.flush", cluster);
         }
     }
 

@@ -15,6 +15,8 @@ public final class Clock {
     /** The low bits of a thread's CPU clock id: CPUCLOCK_PERTHREAD_MASK and CPUCLOCK_SCHED of Linux's posix-timers_types.h. */
     private static final int THREAD_CPU_CLOCK = 6;
 
+    private static final int CLOCK_PROCESS_CPUTIME_ID = 2;
+
     private static final CFunction CLOCK_GETTIME = Libc.function("clock_gettime");
     private static final CFunction CTIME_R = Libc.function("ctime_r");
     /** The buffer size that POSIX requires for {@code ctime_r}, in bytes. */
@@ -35,9 +37,17 @@ public final class Clock {
      * @param timespec a 16-byte scratch buffer
      */
     public static long threadCpuNs(final int tid, final SegmentView timespec) {
+        return cpuNs(~tid << 3 | THREAD_CPU_CLOCK, timespec);
+    }
+
+    /** Returns the CPU time of all threads of this process in nanoseconds, given a 16-byte scratch buffer. */
+    public static long processCpuNs(final SegmentView timespec) {
+        return cpuNs(CLOCK_PROCESS_CPUTIME_ID, timespec);
+    }
+
+    private static long cpuNs(final int clock, final SegmentView timespec) {
         final long address = timespec.address(0, LinuxAbi.SIZEOF_TIMESPEC);
-        final int result =
-                Libc.result((int) CLOCK_GETTIME.callRepeatable(~tid << 3 | THREAD_CPU_CLOCK, address, 0, 0), timespec);
+        final int result = Libc.result((int) CLOCK_GETTIME.callRepeatable(clock, address, 0, 0), timespec);
         return result < 0
                 ? result
                 : timespec.getLong(LinuxAbi.TIMESPEC_TV_SEC) * NANOS + timespec.getLong(LinuxAbi.TIMESPEC_TV_NSEC);

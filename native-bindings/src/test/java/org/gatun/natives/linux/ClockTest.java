@@ -49,6 +49,7 @@ class ClockTest {
         final long firstNs = Clock.threadCpuNs(tid, timespec);
         final long usedNs = Clock.threadCpuNs(tid, timespec) - firstNs;
         assertTrue(firstNs > 0 && usedNs > 0 && usedNs <= System.nanoTime() - startNs, firstNs + " " + usedNs);
+        assertTrue(Clock.processCpuNs(timespec) > firstNs + usedNs);
         // Process 1 is not a thread of this one.
         assertEquals(-LinuxAbi.EINVAL, Clock.threadCpuNs(1, timespec));
     }

@@ -114,7 +114,7 @@ public final class RealtimeScheduling {
                         ProcessSyscalls.schedSetscheduler(tid, LinuxAbi.SCHED_RR, priority);
                     }
                 });
-                CompilerBooster.start(compilers, priority - 1);
+                CompilerBooster.start(compilers, priority);
             }
         } else if (settings.priority() != null) {
             setNice(
