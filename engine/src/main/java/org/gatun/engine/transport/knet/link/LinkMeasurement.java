@@ -53,6 +53,9 @@ final class LinkMeasurement {
     /** The unanswered rounds after which the next one waits for a timeout, as kPacketThreshold of RFC 9002. */
     private static final int WINDOW = 3;
 
+    /** The slots that a full ping takes, which limits them to 300 kbit/s on Ethernet. */
+    private static final int FULL_SLOTS = 4;
+
     /** A jumbo frame. Only virtual interfaces have a larger MTU. */
     private static final int FULL_BYTES_MAX = 9000;
 
@@ -151,7 +154,7 @@ final class LinkMeasurement {
         }
         sentNs[rounds++] = nowNs;
         if (rounds < ROUNDS) {
-            nextNs = nowNs + peerCount * ControlBudget.SLOT_NS;
+            nextNs = nowNs + peerCount * ControlBudget.SLOT_NS * (length == Length.FULL ? FULL_SLOTS : 1);
         } else {
             state = State.DRAINING;
             drainEndNs = nowNs + longestTimeoutNs();
@@ -178,8 +181,12 @@ final class LinkMeasurement {
         if (state != State.IDLE && includes(link)) {
             for (int round = 0; round < rounds; round++) {
                 if (sentNs[round] == pingNs) {
-                    link.quality.onRtt(nowNs - pingNs, nowNs);
-                    link.quality.sample.add(round, nowNs - pingNs, count);
+                    if (length == Length.SHORT) {
+                        link.quality.onRtt(nowNs - pingNs, nowNs);
+                    }
+                    // A slow link needs long for a full ping even without a queue, so only its loss counts.
+                    link.quality.sample.add(
+                            round, length == Length.SHORT ? nowNs - pingNs : link.quality.minRttNs(), count);
                 }
             }
         }

@@ -25,7 +25,7 @@ public final class LinkQualityMonitor {
 
     private static final long RECHECK_NS = 5_000_000_000L;
 
-    /** Full pings are sent for at most this share of the time, which is 70 kbit/s, unless a link loses them. */
+    /** Full pings get one in this many slots, which is 70 kbit/s on average, unless a link loses them. */
     private static final int FULL_DUTY_CYCLE = 16;
 
     private static final long FULL_INTERVAL_NS = 2_000_000_000L;
