@@ -19,7 +19,8 @@ import org.gatun.sim.plan.ClusterPlan;
  *
  * <p>It uses only the events of CPG clients. A member of the message's ring has missed it if its client was in the group
  * and has reached a later ring without it. A member that stops before that, or has no client, counts as having delivered
- * it. The rule applies to rings of Gatun nodes without {@code two_node} or a quorum device.
+ * it. The rule applies to rings of Gatun nodes without {@code two_node} or a quorum device. A minority of a mixed ring counts
+ * as mixed too, because C nodes do not tell it that it has been evicted.
  *
  * <p>A node may also <em>carry</em> the last messages of a ring into the next quorate one, if it has never lost its quorum,
  * no member knows of a quorate ring in between, and it has all that any client has received with quorum. Its clients then
@@ -80,6 +81,9 @@ public final class UniformDeliveryChecker {
     /** Records a client's ring change callback. */
     public void onRing(final ProcessId client, final RingId ring, final List<Integer> nodes) {
         final Client member = client(client);
+        if (mixedRings.contains(member.ring.id()) && margin(nodes) <= 0) {
+            mixedRings.add(ring);
+        }
         member.ring = new Ring(ring, nodes);
         if (member.tieBreaker == 0 || margin(nodes) > 0) {
             member.tieBreaker = Collections.min(nodes);

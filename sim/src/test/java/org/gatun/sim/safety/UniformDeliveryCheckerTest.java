@@ -178,6 +178,14 @@ final class UniformDeliveryCheckerTest {
     }
 
     @Test
+    void shouldNotApplyToAMinorityOfAMixedRing() {
+        checker.onMixedRing(RING);
+        ring(10, 4);
+        deliverOnlyOn(4);
+        assertEquals(0, checker.check());
+    }
+
+    @Test
     void shouldNotApplyIfQuorumsNeedNotIntersect() {
         deliverOnlyOn(4);
         plan.device = true;
