@@ -140,6 +140,7 @@ final class PacemakerRing implements FaultRunner.Ring {
         if (plan.quorum() == Quorum.DEVICE) {
             NetDevice.FFSPLIT.startArbiter(cluster, DEVICE_TIMEOUT_MS);
         }
+        cluster.engines().forEach(EngineUnderTest::keepC1);
         plan.running().forEach(this::startEngine);
         plan.running().forEach(this::awaitEngine);
         if (!restore()) {

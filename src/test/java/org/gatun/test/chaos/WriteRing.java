@@ -51,6 +51,7 @@ final class WriteRing implements FaultRunner.Ring, AutoCloseable {
                         .with(List.of("token_coefficient: 0"))
                         .with(totemLines),
                 0);
+        cluster.engines().forEach(EngineUnderTest::keepC1);
         runner = new FaultRunner(cluster.network(), SwitchPort.UNLIMITED, this);
         unsettled = WriteHistory.of(nodes);
     }

@@ -153,8 +153,7 @@ public final class VoteComparison {
             final String network = cluster.engine(1).host().ipv4().replaceFirst("\\d+$", "");
             for (final EngineUnderTest engine : cluster.engines()) {
                 engine.editConfiguration(text -> schedule.plan().applyTo(text, network));
-                // Dozens of engines start at a time.
-                engine.setJvmOptions("-XX:TieredStopAtLevel=1");
+                engine.keepC1();
             }
         }
 
