@@ -450,7 +450,7 @@ public final class SafetyChecker {
 
     /**
      * Returns true if no fault separates two nodes. If the other node is stopped, only faults that outlast its restart
-     * count, and cuts that have lasted for token + consensus before that is noticed: no node can foresee a stop.
+     * count, and cuts or pauses that have lasted for token + consensus before that is noticed: no node can foresee a stop.
      */
     private boolean reachesWhileUp(final int node, final int other) {
         final List<Fault> stops =
@@ -459,12 +459,11 @@ public final class SafetyChecker {
         final long restartMs = stops.stream().mapToLong(Fault::endMs).max().orElse(Long.MIN_VALUE);
         // The timeouts count from the last token, which precedes the fault by up to one hold.
         final int excludedAfterMs = cluster.exclusionMs() - cluster.holdMs();
-        return faults.stream()
-                .filter(fault -> fault.separates(node, other))
-                .noneMatch(fault -> fault.endMs() > restartMs
-                        || fault.isTotal()
-                                && fault.kind().isNetworkFault()
-                                && Math.min(stopMs, fault.endMs()) - fault.startMs() >= excludedAfterMs);
+        return faults.stream().filter(fault -> fault.separates(node, other)).noneMatch(fault -> {
+            final boolean silences = fault.isTotal() && !fault.kind().stopsEngine();
+            final boolean isLong = Math.min(stopMs, fault.endMs()) - fault.startMs() >= excludedAfterMs;
+            return fault.endMs() > restartMs || (silences && isLong);
+        });
     }
 
     /** Returns when the others can know of a stop. Without a notice, that takes a silence of a quarter of consensus. */

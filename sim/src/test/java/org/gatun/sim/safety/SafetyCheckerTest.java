@@ -175,6 +175,21 @@ final class SafetyCheckerTest {
                 .violates(Invariant.NO_BYSTANDERS);
     }
 
+    @Test
+    void shouldLetAPausedNodeBeExcludedBeforeItsPeersStop() {
+        final List<Path> isolated1 = List.of(new Path(1, 2), new Path(2, 1), new Path(1, 3), new Path(3, 1));
+        final List<Path> isolated2 = List.of(new Path(1, 2), new Path(2, 1), new Path(2, 3), new Path(3, 2));
+        final IntFunction<Episode> stopAt = stopMs -> new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
+                .withDevice()
+                .votes(1, 1, 2)
+                .fault(FaultKind.SHUTDOWN, stopMs, LONG_MS + 1, isolated1, 1)
+                .fault(FaultKind.SHUTDOWN, stopMs, LONG_MS + 1, isolated2, 2)
+                .ring(EXCLUSION_MS, true, 1, 2)
+                .ring(LONG_MS, false, 3);
+        stopAt.apply(EXCLUSION_MS - HOLD_MS).holds();
+        stopAt.apply(EXCLUSION_MS - HOLD_MS - 1).violates(Invariant.NO_BYSTANDERS);
+    }
+
     /** Node 2 reaches all, and its ring with node 1 is the best. It needs node 3 only after node 1 has stopped. */
     @Test
     void shouldLetABystanderLoseQuorumOnlyByAStopInARingThatHadOne() {
