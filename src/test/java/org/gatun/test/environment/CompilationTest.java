@@ -129,8 +129,10 @@ class CompilationTest {
             CommandRunner.run("taskset", "-apc", "1", Long.toString(engine.pid()))
                     .orThrow();
             // This sends messages until C2 has begun and finished.
-            cluster.engine(2)
-                    .run(CheckoutPaths.gatun().toString(), "advise", "--seconds=16")
+            CommandRunner.run(
+                            cluster.engine(2)
+                                    .onHost(List.of(CheckoutPaths.gatun().toString(), "advise", "--seconds=16")),
+                            "")
                     .orThrow();
             assertFalse(cluster.engine(2).log().toString().contains("A processor failed"), cluster::diagnosis);
             awaitOptimized(engine, "SocketTransport.flush", cluster);

@@ -64,8 +64,8 @@ class AdviseTest {
                             engine.editConfiguration(text -> text.replaceFirst("token: \\d+", "token: 60000")));
             cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
             cluster.engine(2).pause();
-            final CommandRunner.Result result =
-                    cluster.engine(1).run(CheckoutPaths.gatun().toString(), "advise", "--seconds=2");
+            final CommandRunner.Result result = CommandRunner.run(
+                    cluster.engine(1).onHost(List.of(CheckoutPaths.gatun().toString(), "advise", "--seconds=2")), "");
             cluster.engine(2).resume();
             assertTrue(result.output().contains("the ring has stalled"), result::output);
         }
