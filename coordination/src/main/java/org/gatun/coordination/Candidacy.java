@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.gatun.GatunException;
+import org.gatun.coordination.client.JobThreads;
+import org.gatun.coordination.client.StoreClient;
+import org.gatun.coordination.wire.StoreLog;
 import org.gatun.ipc.api.CsError;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +55,7 @@ public final class Candidacy implements AutoCloseable {
                 }
                 if (!logged.equals(e.toString())) {
                     logged = e.toString();
-                    Store.LOG.log(
+                    StoreLog.LOGGER.log(
                             Level.WARNING,
                             "store " + client.name + ": an election or its job has failed, and will be repeated",
                             e);
@@ -85,7 +88,7 @@ public final class Candidacy implements AutoCloseable {
     public void close() {
         campaigner.interrupt();
         if (!Thread.currentThread().equals(jobThread)) {
-            Store.awaitQuietly(stopped, JobThreads.STOP_TIMEOUT.toNanos());
+            StoreClient.awaitQuietly(stopped, JobThreads.STOP_TIMEOUT.toNanos());
         }
     }
 }

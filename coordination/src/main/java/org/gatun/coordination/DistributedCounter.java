@@ -1,6 +1,8 @@
 package org.gatun.coordination;
 
-import org.gatun.coordination.Request.Op;
+import org.gatun.coordination.wire.Reply;
+import org.gatun.coordination.wire.Request;
+import org.gatun.coordination.wire.Request.Op;
 
 /**
  * A linearizable counter in a {@link Store}. It starts at 0, and wraps around like a {@code long}. Methods block and fail
@@ -18,9 +20,9 @@ public final class DistributedCounter {
     /** Returns the current value. */
     public long get() {
         try {
-            return store.get(key).map(StoreMachine::numberOf).orElse(0L);
+            return store.get(key).map(entry -> entry.stored.number()).orElse(0L);
         } catch (final NumberFormatException e) {
-            throw StoreMachine.notANumber(key).exception();
+            throw Reply.notANumber(key).exception();
         }
     }
 

@@ -6,7 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.gatun.Member;
-import org.gatun.coordination.Request.Op;
+import org.gatun.coordination.client.ClientSession;
+import org.gatun.coordination.client.PendingCalls;
+import org.gatun.coordination.client.StoreClient;
+import org.gatun.coordination.wire.Reply;
+import org.gatun.coordination.wire.Request;
+import org.gatun.coordination.wire.Request.Op;
+import org.gatun.coordination.wire.ReservedKeys;
+import org.gatun.coordination.wire.Wire;
 
 /**
  * A fair lock among the processes of a {@link Store}. Waiters receive it in the order in which the store has committed
@@ -20,8 +27,6 @@ import org.gatun.coordination.Request.Op;
  * section 2.4): each request is a key of a session, and waits for the deletion of the one before it.
  */
 public final class DistributedLock {
-    private static final char SEPARATOR = 0;
-
     /** The time that a request has for its commit, even if it does not wait for a holder. */
     private static final long MIN_CALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -30,16 +35,7 @@ public final class DistributedLock {
 
     DistributedLock(final Store store, final String name) {
         this.store = store;
-        prefix = StoreMachine.RESERVED + name + SEPARATOR;
-    }
-
-    /** Returns the prefix that the key of a request shares with the others of its lock. */
-    static String queueOf(final String key) {
-        return key.substring(0, key.lastIndexOf(SEPARATOR) + 1);
-    }
-
-    static String nameOf(final String key) {
-        return key.substring(1, key.lastIndexOf(SEPARATOR));
+        prefix = ReservedKeys.queue(name);
     }
 
     /** Waits for the lock like {@link #tryAcquire}, without a timeout. */
@@ -63,7 +59,7 @@ public final class DistributedLock {
         final long startNs = System.nanoTime();
         final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         while (true) {
-            final StoreSession session = store.client.lockSession();
+            final ClientSession session = store.client.lockSession();
             try {
                 return tryAcquire(session, startNs, timeoutNs);
             } catch (final SessionEndedException e) {
@@ -72,9 +68,9 @@ public final class DistributedLock {
         }
     }
 
-    private Optional<LockGrant> tryAcquire(final StoreSession session, final long startNs, final long timeoutNs)
+    private Optional<LockGrant> tryAcquire(final ClientSession session, final long startNs, final long timeoutNs)
             throws InterruptedException {
-        final String key = prefix + StoreSession.idOf(session.key) + "/" + store.client.sequence.incrementAndGet();
+        final String key = ReservedKeys.request(prefix, session.key, store.client.sequence.incrementAndGet());
         final PendingCalls.Pending enqueue =
                 store.client.call(new Request(Op.ENQUEUE, key, 0, session.key, Wire.EMPTY));
         long token = 0;
@@ -87,7 +83,7 @@ public final class DistributedLock {
             }
             // The replies may be old, so only the lease shows that the request still exists.
             Store.await(session.opened, MIN_CALL_TIMEOUT_NS);
-            session.checkOpen();
+            Store.checkOpen(session);
             return Optional.of(new LockGrant(store, session, key, token));
         } catch (final TimeoutException e) {
             final CompletableFuture<?> removed = store.client.undo(enqueue);
@@ -95,7 +91,7 @@ public final class DistributedLock {
                 throw store.timedOut();
             }
             // Otherwise this request could still be ahead of a later one, which would then miss a free lock.
-            Store.awaitQuietly(removed, MIN_CALL_TIMEOUT_NS);
+            StoreClient.awaitQuietly(removed, MIN_CALL_TIMEOUT_NS);
             return Optional.empty();
         } catch (final InterruptedException | RuntimeException | Error e) {
             final CompletableFuture<?> _ = store.client.undo(enqueue);
@@ -107,11 +103,12 @@ public final class DistributedLock {
     public Optional<Member> holder() {
         return store.call(new Request(Op.HOLDER, prefix, 0)).entries().stream()
                 .findFirst()
+                .map(Entry::new)
                 .flatMap(Entry::owner);
     }
 
     private static Reply await(
-            final StoreSession session, final CompletableFuture<Reply> call, final long startNs, final long timeoutNs)
+            final ClientSession session, final CompletableFuture<Reply> call, final long startNs, final long timeoutNs)
             throws InterruptedException, TimeoutException {
         try {
             return Store.await(session.bind(call), timeoutNs - (System.nanoTime() - startNs));

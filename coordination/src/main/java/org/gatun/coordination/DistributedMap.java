@@ -56,7 +56,7 @@ public final class DistributedMap<V> {
         while (true) {
             final Optional<Entry> current = store.get(prefix + key);
             final Optional<V> next = update.apply(current.map(this::decode));
-            final String owner = current.map(entry -> entry.session).orElse("");
+            final String owner = current.map(entry -> entry.stored.session()).orElse("");
             final Write write =
                     next.map(value -> putting(key, value).ownedBy(owner)).orElseGet(() -> Write.delete(prefix + key));
             if (current.isEmpty() && next.isEmpty()

@@ -8,6 +8,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.GatunException;
 import org.gatun.Member;
+import org.gatun.coordination.client.StoreClient;
+import org.gatun.coordination.wire.ReservedKeys;
+import org.gatun.coordination.wire.StoreLog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,10 +45,10 @@ public final class LeaderElection {
     /** Waits until this process is the leader. Closing the grant resigns. */
     public LockGrant campaign() throws InterruptedException {
         final LockGrant grant = lock.acquire();
-        Store.log(
+        StoreLog.log(
                 Level.INFO,
                 client.name,
-                "this process has won " + DistributedLock.nameOf(grant.key) + ": token=" + grant.fencingToken());
+                "this process has won " + ReservedKeys.lockOf(grant.key) + ": token=" + grant.fencingToken());
         return grant;
     }
 
@@ -77,7 +80,7 @@ public final class LeaderElection {
                 }
                 if (failure != null
                         && !(failure instanceof InterruptedException || failure instanceof GatunException)) {
-                    Store.LOG.log(Level.WARNING, "a job has failed after the loss of its leadership", failure);
+                    StoreLog.LOGGER.log(Level.WARNING, "a job has failed after the loss of its leadership", failure);
                 }
             }
         }
@@ -111,7 +114,8 @@ public final class LeaderElection {
                 if (!thread.join(INTERRUPT_INTERVAL) && mustStop) {
                     thread.interrupt();
                     if (repeats++ == 0) {
-                        Store.LOG.log(Level.WARNING, "a job must give up its leadership, but ignores its interrupt");
+                        StoreLog.LOGGER.log(
+                                Level.WARNING, "a job must give up its leadership, but ignores its interrupt");
                     }
                 }
             } catch (final InterruptedException e) {

@@ -7,6 +7,8 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.gatun.coordination.wire.Reply;
+import org.gatun.coordination.wire.Request;
 
 /**
  * The keys with one prefix at one revision, sorted. It holds only the first page, of about 256 KiB. An iteration fetches the
@@ -56,7 +58,7 @@ public final class Listing implements Iterable<Entry> {
                 if (!hasNext()) {
                     throw new NoSuchElementException();
                 }
-                return page.entries().get(index++);
+                return new Entry(page.entries().get(index++));
             }
         };
     }

@@ -4,6 +4,10 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.gatun.coordination.client.ClientSession;
+import org.gatun.coordination.wire.Reply;
+import org.gatun.coordination.wire.ReservedKeys;
+import org.gatun.coordination.wire.StoreLog;
 import org.gatun.ipc.api.CsError;
 
 /**
@@ -21,23 +25,23 @@ public final class LockGrant implements AutoCloseable {
     volatile boolean isResigning;
 
     private final Store store;
-    private final StoreSession session;
+    private final ClientSession session;
     private final long fencingToken;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    LockGrant(final Store store, final StoreSession session, final String key, final long fencingToken) {
+    LockGrant(final Store store, final ClientSession session, final String key, final long fencingToken) {
         this.store = store;
         this.session = session;
         this.key = key;
         this.fencingToken = fencingToken;
         released = session.bind(new CompletableFuture<>());
         released.whenComplete((value, loss) -> {
-            if (loss != null && Store.unwrap(loss).error() != CsError.BAD_HANDLE) {
-                Store.log(
+            if (loss != null && Reply.unwrap(loss).error() != CsError.BAD_HANDLE) {
+                StoreLog.log(
                         Level.WARNING,
                         store.client.name,
-                        "this process has lost " + DistributedLock.nameOf(key) + " with the token " + fencingToken
-                                + ": " + Reply.descriptionOf(Store.unwrap(loss)));
+                        "this process has lost " + ReservedKeys.lockOf(key) + " with the token " + fencingToken + ": "
+                                + Reply.descriptionOf(Reply.unwrap(loss)));
             }
         });
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.gatun.GatunException;
+import org.gatun.coordination.wire.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +82,7 @@ public final class MapWatch<V> implements AutoCloseable {
         List<Entry> entries = List.of();
         if (page == null || page.hasMore()) {
             page = page == null ? content.firstPage : content.pageAfter(page);
-            entries = page.entries();
+            entries = Entry.listOf(page);
         }
         return (entries.isEmpty() ? changes.poll(timeout) : entries)
                 .stream().map(entry -> new Change<>(map, entry)).toList();

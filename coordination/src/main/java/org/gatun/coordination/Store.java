@@ -1,6 +1,5 @@
 package org.gatun.coordination;
 
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -8,19 +7,23 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.StateLostException;
-import org.gatun.coordination.Request.Op;
+import org.gatun.coordination.client.ClientSession;
+import org.gatun.coordination.client.StoreClient;
+import org.gatun.coordination.wire.KeyValue;
+import org.gatun.coordination.wire.Reply;
+import org.gatun.coordination.wire.Request;
+import org.gatun.coordination.wire.Request.Op;
+import org.gatun.coordination.wire.ReservedKeys;
+import org.gatun.coordination.wire.Wire;
 import org.gatun.ipc.api.CsError;
 import org.gatun.spi.Mailbox;
 
@@ -59,21 +62,9 @@ public final class Store implements AutoCloseable {
     static final Executor LOSS_CALLBACKS = Executors.newCachedThreadPool(
             Thread.ofPlatform().name("gatun-store-callback").daemon().factory());
 
-    static final System.Logger LOG = System.getLogger(Store.class.getName());
     static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
-    private static final int MAX_WAITING_LOG_LINES = 1024;
-    private static final Executor LOG_WRITER = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MAX_WAITING_LOG_LINES),
-            Thread.ofPlatform().name("gatun-store-log").daemon().factory(),
-            new ThreadPoolExecutor.DiscardPolicy());
-
     private static final int MAX_KEY_LENGTH = 4096;
-    static final int MAX_TRANSACTION_BYTES = 2 * 1024 * 1024;
     private static final Duration MAX_CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     final StoreClient client;
@@ -117,13 +108,8 @@ public final class Store implements AutoCloseable {
         provider.openMailbox(groupOf(name), listener);
     }
 
-    /** Logs on another thread, because an appender may block. */
-    static void log(final Level level, final String name, final String message) {
-        LOG_WRITER.execute(() -> LOG.log(level, "store " + name + ": " + message));
-    }
-
     static String checkKey(final String key) {
-        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || key.contains(StoreMachine.RESERVED)) {
+        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || key.contains(ReservedKeys.PREFIX)) {
             throw new IllegalArgumentException(
                     "a key or name must have 1 to 4096 characters and no NUL: length=" + key.length());
         }
@@ -164,7 +150,7 @@ public final class Store implements AutoCloseable {
     }
 
     private static Optional<Entry> entryOf(final Reply reply) {
-        return reply.entries().stream().findFirst();
+        return reply.entries().stream().findFirst().map(Entry::new);
     }
 
     /** Returns the keys that begin with a prefix, which may be empty. */
@@ -207,9 +193,9 @@ public final class Store implements AutoCloseable {
             if (!keys.add(request.key())) {
                 throw new IllegalArgumentException("two writes have the key " + request.key());
             }
-            bytes += new Entry(request.key(), 0, request.session(), request.value(), false).footprint();
+            bytes += new KeyValue(request.key(), 0, request.session(), request.value(), false).footprint();
         }
-        if (bytes > MAX_TRANSACTION_BYTES) {
+        if (bytes > Request.MAX_TRANSACTION_BYTES) {
             throw new IllegalArgumentException("the writes exceed 2 MiB, as the quota counts them: bytes=" + bytes);
         }
         final byte[] encoded =
@@ -241,16 +227,16 @@ public final class Store implements AutoCloseable {
     /** Opens a session, to which keys can belong. */
     public StoreSession openSession() {
         while (true) {
-            final StoreSession session = new StoreSession(client, timeout);
+            final ClientSession session = new ClientSession(client);
             try {
                 await(session.opened);
-                session.checkOpen();
-                return session;
+                checkOpen(session);
+                return new StoreSession(session, timeout);
             } catch (final SessionEndedException e) {
                 // The reply took longer than the lease.
                 session.close();
             } catch (final RuntimeException e) {
-                session.end(unwrap(e));
+                session.end(Reply.unwrap(e));
                 throw e;
             }
         }
@@ -311,7 +297,7 @@ public final class Store implements AutoCloseable {
         final CompletableFuture<T> result = call.handleAsync(
                 (reply, failure) -> {
                     if (failure != null) {
-                        throw failure instanceof TimeoutException ? timedOut() : unwrap(failure);
+                        throw failure instanceof TimeoutException ? timedOut() : withCallerStack(Reply.unwrap(failure));
                     }
                     return decoder.apply(reply);
                 },
@@ -339,44 +325,37 @@ public final class Store implements AutoCloseable {
         try {
             return future.get(timeoutNs, TimeUnit.NANOSECONDS);
         } catch (final ExecutionException e) {
-            throw withCallerStack(unwrap(Objects.requireNonNull(e.getCause())));
+            throw withCallerStack(Reply.unwrap(Objects.requireNonNull(e.getCause())));
         }
     }
 
-    /** Copies an exception of another thread, so that its stack trace shows the call that has failed. */
+    /** Converts a failure of the client to the exception of the API, whose stack trace shows the call that has failed. */
     static GatunException withCallerStack(final GatunException failure) {
         final String message = Reply.descriptionOf(failure);
-        return switch (failure) {
-            case SessionEndedException _ -> new SessionEndedException(message);
-            case RevisionUnavailableException _ -> new RevisionUnavailableException(message);
-            case final StateLostException loss -> new StateLostException(message, loss.hasSurvivor());
+        if (failure instanceof final StateLostException loss) {
+            return new StateLostException(message, loss.hasSurvivor());
+        }
+        return switch (failure.error()) {
+            case CONTEXT_NOT_FOUND -> new SessionEndedException(message);
+            case NAME_NOT_FOUND -> new RevisionUnavailableException(message);
             default -> new GatunException(message, failure.error(), failure.getCause());
         };
     }
 
-    /** Waits briefly for a deletion that continues in any case. */
-    static void awaitRelease(final CompletableFuture<?> removed, final Duration timeout) {
-        awaitQuietly(removed, Math.min(TimeUnit.NANOSECONDS.convert(timeout), MAX_CLOSE_TIMEOUT.toNanos()));
+    /** Throws the reason if a session has ended. */
+    static void checkOpen(final ClientSession session) {
+        final GatunException reason = session.endReason();
+        if (reason != null) {
+            throw withCallerStack(reason);
+        }
     }
 
-    static void awaitQuietly(final CompletableFuture<?> removed, final long timeoutNs) {
-        try {
-            await(removed, timeoutNs);
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (final TimeoutException | GatunException e) {
-            // The caller has given up the key, and has no use for a failure.
-        }
+    /** Waits briefly for a deletion that continues in any case. */
+    static void awaitRelease(final CompletableFuture<?> removed, final Duration timeout) {
+        StoreClient.awaitQuietly(removed, Math.min(TimeUnit.NANOSECONDS.convert(timeout), MAX_CLOSE_TIMEOUT.toNanos()));
     }
 
     GatunException timedOut() {
         return new GatunException("store " + client.name + ": " + client.describeDelay(), CsError.TIMEOUT);
-    }
-
-    static GatunException unwrap(final Throwable failure) {
-        final Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof final GatunException known
-                ? known
-                : new GatunException("the call has failed: " + cause, CsError.FAILED_OPERATION, cause);
     }
 }

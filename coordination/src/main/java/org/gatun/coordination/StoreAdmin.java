@@ -1,36 +1,35 @@
 package org.gatun.coordination;
 
-import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import org.gatun.GatunException;
 import org.gatun.Member;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateLostException;
-import org.gatun.coordination.Request.Op;
+import org.gatun.coordination.client.ServerSelector;
+import org.gatun.coordination.wire.BackupFormat;
+import org.gatun.coordination.wire.KeyValue;
+import org.gatun.coordination.wire.Reply;
+import org.gatun.coordination.wire.Request;
+import org.gatun.coordination.wire.Request.Op;
+import org.gatun.coordination.wire.ReservedKeys;
 
 /**
  * The operations of {@code gatun store} that applications rarely need; see {@link Store#admin}. Methods block and fail like
  * those of the store. Thread-safe.
  */
 public final class StoreAdmin {
-    private static final int BUFFER_BYTES = 256 * 1024;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /**
@@ -91,7 +90,10 @@ public final class StoreAdmin {
                 });
         while (true) {
             Thread.sleep(POLL_INTERVAL);
-            final List<Server> servers = store.client.withSelector(ServerSelector::collectReports);
+            final List<Server> servers = store.client.withSelector(ServerSelector::collectReports).stream()
+                    .map(report -> new Server(
+                            report.nodeId(), report.phase(), report.description(), report.voters(), report.lease()))
+                    .toList();
             final Set<Integer> voters =
                     servers.stream().flatMap(server -> server.voters.stream()).collect(Collectors.toSet());
             if (System.nanoTime() - deadlineNs >= 0
@@ -105,39 +107,39 @@ public final class StoreAdmin {
     /** Returns the size and the quota. */
     public Usage usage() {
         final Reply reply = store.call(new Request(Op.USAGE, "", 0));
-        final ByteBuffer sizes = ByteBuffer.wrap(reply.entries().getFirst().bytes);
+        final ByteBuffer sizes = ByteBuffer.wrap(reply.entries().getFirst().value());
         return new Usage(sizes.getLong(), sizes.getLong(), reply.number());
     }
 
     /** Returns the sessions. */
     public List<Session> sessions() {
-        return new Listing(store, StoreSession.PREFIX)
+        return new Listing(store, ReservedKeys.SESSIONS)
                 .stream()
                         .map(Entry::key)
-                        .filter(key -> !key.equals(StoreMachine.BARRIER))
+                        .filter(key -> !key.equals(ReservedKeys.BARRIER))
                         .map(StoreAdmin::sessionOf)
                         .toList();
     }
 
     private static Session sessionOf(final String key) {
-        return new Session(StoreSession.idOf(key), StoreSession.memberOf(key));
+        return new Session(ReservedKeys.idOf(key), ReservedKeys.memberOf(key));
     }
 
     /** Returns the holders and waiters of all locks and elections, by name and then in the order of their turns. */
     public List<LockRequest> locks() {
-        final List<Entry> entries = new Listing(store, StoreMachine.RESERVED).entries();
-        final boolean isBarred = entries.stream().anyMatch(entry -> entry.key().equals(StoreMachine.BARRIER));
+        final List<Entry> entries = new Listing(store, ReservedKeys.PREFIX).entries();
+        final boolean isBarred = entries.stream().anyMatch(entry -> entry.key().equals(ReservedKeys.BARRIER));
         final List<LockRequest> requests = new ArrayList<>();
         entries.stream()
-                .filter(entry -> !entry.session.isEmpty())
-                .sorted(Comparator.comparing((Entry entry) -> DistributedLock.nameOf(entry.key()))
+                .filter(entry -> !entry.stored.session().isEmpty())
+                .sorted(Comparator.comparing((Entry entry) -> ReservedKeys.lockOf(entry.key()))
                         .thenComparingLong(Entry::revision))
                 .forEachOrdered(entry -> {
-                    final String lock = DistributedLock.nameOf(entry.key());
+                    final String lock = ReservedKeys.lockOf(entry.key());
                     final boolean isFirst =
                             requests.isEmpty() || !requests.getLast().lock.equals(lock);
-                    requests.add(
-                            new LockRequest(lock, isFirst && !isBarred, entry.revision(), sessionOf(entry.session)));
+                    requests.add(new LockRequest(
+                            lock, isFirst && !isBarred, entry.revision(), sessionOf(entry.stored.session())));
                 });
         return requests;
     }
@@ -147,7 +149,7 @@ public final class StoreAdmin {
      * releases them or its lease expires, so that there are never two holders.
      */
     public boolean revoke(final String sessionId) {
-        return store.call(new Request(Op.REVOKE, StoreSession.PREFIX + Store.checkKey(sessionId), 0))
+        return store.call(new Request(Op.REVOKE, ReservedKeys.SESSIONS + Store.checkKey(sessionId), 0))
                         .number()
                 != 0;
     }
@@ -192,34 +194,11 @@ public final class StoreAdmin {
      * @throws IOException if the file cannot be written
      */
     public long backup(final Path file) throws IOException {
-        final Path directory = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
-        final Path temporary = Files.createTempFile(directory, "." + file.getFileName(), ".tmp");
-        try {
-            final long revision;
-            try (OutputStream raw = Files.newOutputStream(temporary);
-                    DataOutputStream out =
-                            new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(raw, BUFFER_BYTES)))) {
-                revision = writeBackup(out);
-            }
-            sync(temporary);
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-            sync(directory);
-            return revision;
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
-    }
-
-    private static void sync(final Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path)) {
-            channel.force(true);
-        }
+        return BackupFormat.write(file, longestLeaseMs(), this::writeKeys);
     }
 
     /** Each page is of the current revision, and follows the changes of the earlier ones. So the duration has no limit. */
-    private long writeBackup(final DataOutputStream out) throws IOException {
-        out.writeInt(StoreMachine.BACKUP_FORMAT);
-        out.writeLong(longestLeaseMs());
+    private long writeKeys(final DataOutputStream out) throws IOException {
         String last = "";
         long revision = 0;
         Reply page;
@@ -227,34 +206,29 @@ public final class StoreAdmin {
             page = store.call(Request.page("", Request.ANY, last));
             while (!last.isEmpty() && revision < page.number()) {
                 final Reply changes = store.call(new Request(Op.CHANGES, "", revision));
-                for (final Entry change : changes.entries()) {
+                for (final KeyValue change : changes.entries()) {
                     if (change.revision() <= page.number() && change.key().compareTo(last) <= 0) {
-                        writeEntry(change, out);
+                        BackupFormat.writeEntry(change, out);
                     }
                 }
                 revision = changes.number();
             }
             revision = page.number();
-            for (final Entry entry : page.entries()) {
-                writeEntry(entry, out);
+            for (final KeyValue entry : page.entries()) {
+                BackupFormat.writeEntry(entry, out);
                 last = entry.key();
             }
         } while (page.hasMore());
-        out.writeBoolean(false);
         return revision;
     }
 
     /** The servers that restore a backup may have a shorter lease than the holders for which they must wait. */
     private long longestLeaseMs() {
-        final Entry usage = store.call(new Request(Op.USAGE, "", 0)).entries().getFirst();
+        final KeyValue usage =
+                store.call(new Request(Op.USAGE, "", 0)).entries().getFirst();
         return store.client.withSelector(ServerSelector::reports).stream()
-                .mapToLong(server -> server.lease.toMillis())
-                .reduce(ByteBuffer.wrap(usage.bytes).getLong(2 * Long.BYTES), Math::max);
-    }
-
-    private static void writeEntry(final Entry entry, final DataOutputStream out) throws IOException {
-        out.writeBoolean(true);
-        (entry.session.isEmpty() ? entry : Entry.deletion(entry.key(), entry.revision(), "")).write(out);
+                .mapToLong(server -> server.lease().toMillis())
+                .reduce(ByteBuffer.wrap(usage.value()).getLong(2 * Long.BYTES), Math::max);
     }
 
     /**
@@ -267,9 +241,11 @@ public final class StoreAdmin {
     public void restore(final Path file) throws IOException {
         store.client.restoresInProgress.incrementAndGet();
         try (InputStream raw = Files.newInputStream(file);
-                InputStream in = new GZIPInputStream(raw, BUFFER_BYTES)) {
+                InputStream in = new GZIPInputStream(raw, BackupFormat.BUFFER_BYTES)) {
             long offset = 0;
-            for (byte[] part = in.readNBytes(BUFFER_BYTES); part.length > 0; part = in.readNBytes(BUFFER_BYTES)) {
+            for (byte[] part = in.readNBytes(BackupFormat.BUFFER_BYTES);
+                    part.length > 0;
+                    part = in.readNBytes(BackupFormat.BUFFER_BYTES)) {
                 store.call(new Request(Op.UPLOAD, "", offset, "", part));
                 offset += part.length;
             }

@@ -8,6 +8,9 @@ import org.gatun.Keys;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.client.CmapValue;
+import org.gatun.coordination.server.ServerAgent;
+import org.gatun.coordination.wire.LeaseTiming;
+import org.gatun.coordination.wire.Reply;
 import org.gatun.ipc.api.CsError;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +62,7 @@ public final class StoreServer implements AutoCloseable {
             if (replica.directory().isEmpty()) {
                 throw new IllegalArgumentException("the server of a store needs a directory");
             }
-            return new Options(replica, Math.min(StoreMachine.DEFAULT_QUOTA_BYTES, maxQuotaBytes()), null);
+            return new Options(replica, Math.min(ServerAgent.DEFAULT_QUOTA_BYTES, maxQuotaBytes()), null);
         }
 
         private static long maxQuotaBytes() {
@@ -109,7 +112,7 @@ public final class StoreServer implements AutoCloseable {
                             .orElse(DEVICE_TIMEOUT_MS);
             // The second consensus timeout allows for a further failure, or for overloaded hosts.
             // One stall bound is for the election, and one for a change of the server.
-            return Lease.surviving(timeoutMs(keys, "token")
+            return LeaseTiming.surviving(timeoutMs(keys, "token")
                     + 2 * timeoutMs(keys, "consensus")
                     + deviceMs
                     + 2 * replica.stallBound().toMillis());
@@ -142,7 +145,11 @@ public final class StoreServer implements AutoCloseable {
      * @throws GatunException see {@link Gatun#replicate(String, StateMachine, ReplicaOptions)}
      */
     public static StoreServer start(final Gatun gatun, final String name, final Options options) {
-        final ServerAgent agent = new ServerAgent(gatun, name, options);
+        final ServerAgent agent = new ServerAgent(
+                gatun,
+                name,
+                Store.groupOf(name),
+                new ServerAgent.Settings(options.replica, options.quotaBytes, () -> options.leaseMs(gatun.keys())));
         try {
             Store.join(gatun, name, agent);
             return new StoreServer(agent);
@@ -175,7 +182,7 @@ public final class StoreServer implements AutoCloseable {
         replica().awaitClosed();
         final Throwable failure = agent.failure;
         if (failure != null) {
-            throw Store.unwrap(failure);
+            throw Reply.unwrap(failure);
         }
     }
 

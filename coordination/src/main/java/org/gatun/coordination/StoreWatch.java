@@ -6,7 +6,10 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.gatun.GatunException;
-import org.gatun.coordination.Request.Op;
+import org.gatun.coordination.client.PendingCalls;
+import org.gatun.coordination.wire.Reply;
+import org.gatun.coordination.wire.Request;
+import org.gatun.coordination.wire.Request.Op;
 import org.gatun.ipc.api.CsError;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +73,7 @@ public final class StoreWatch implements AutoCloseable {
             }
             revision = reply.number();
             forgetRequest();
-            return List.copyOf(reply.entries());
+            return Entry.listOf(reply);
         }
     }
 

@@ -1,6 +1,7 @@
 package org.gatun.coordination;
 
-import org.gatun.coordination.Request.Op;
+import org.gatun.coordination.wire.Request;
+import org.gatun.coordination.wire.Request.Op;
 
 /** A change of one key, for {@link Store#write}. Immutable: each method returns a changed copy. */
 public final class Write {
@@ -57,7 +58,7 @@ public final class Write {
      * has already removed the session, the write fails with {@link SessionEndedException}.
      */
     public Write ownedBy(final StoreSession session) {
-        return ownedBy(session.key);
+        return ownedBy(session.session.key);
     }
 
     Write ownedBy(final String session) {

@@ -1,5 +1,6 @@
 package org.gatun.test.docs;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,10 +8,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
 import org.gatun.test.hosts.CheckoutPaths;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that the packages of each module have no dependency cycle, as docs/ARCHITECTURE.md states. */
+/** Checks that the packages of each module have no dependency cycle, and that a store's roles are separate, as docs/ARCHITECTURE.md states. */
 final class PackageCyclesTest {
     @ParameterizedTest
     @ValueSource(
@@ -30,5 +32,27 @@ final class PackageCyclesTest {
         final JavaClasses classes = new ClassFileImporter().importPath(directory);
         assertTrue(classes.size() > 0, directory::toString);
         slices().matching("org.(**)").should().beFreeOfCycles().check(classes);
+    }
+
+    @Test
+    void shouldKeepTheServerOfAStoreOutOfItsClient() {
+        final JavaClasses classes =
+                new ClassFileImporter().importPath(CheckoutPaths.root().resolve("coordination/target/classes"));
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("..coordination.server")
+                .and()
+                .haveNameNotMatching(".*\\.StoreServer(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("org\\.gatun\\.coordination\\.(server\\.|StoreServer).*")
+                .check(classes);
+        noClasses()
+                .that()
+                .resideInAnyPackage("..coordination.server", "..coordination.wire")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.gatun.coordination", "..coordination.client")
+                .check(classes);
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.gatun.Gatun;
 import org.gatun.Keys;
+import org.gatun.coordination.wire.LeaseTiming;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -101,6 +102,7 @@ class LeaseTest extends StoreFixture {
                 + 2 * keys.get("runtime.config.totem.consensus").orElseThrow().asLong()
                 + replicaOptions.stallBound().toMillis();
         final long leaseMs = StoreServer.Options.of(directory).leaseMs(keys);
-        assertTrue(Lease.heldForNs(leaseMs) - Lease.renewAfterNs(leaseMs) > TimeUnit.MILLISECONDS.toNanos(outageMs));
+        assertTrue(LeaseTiming.heldForNs(leaseMs) - LeaseTiming.renewAfterNs(leaseMs)
+                > TimeUnit.MILLISECONDS.toNanos(outageMs));
     }
 }

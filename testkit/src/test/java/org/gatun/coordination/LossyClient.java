@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.gatun.Gatun;
 import org.gatun.Member;
+import org.gatun.coordination.wire.Message;
 import org.gatun.spi.Mailbox;
 
 /** A client whose messages a test can observe and drop, while its engine and the servers keep running. */

@@ -22,7 +22,9 @@ import java.util.stream.IntStream;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
-import org.gatun.coordination.Request.Op;
+import org.gatun.coordination.wire.Message;
+import org.gatun.coordination.wire.Request;
+import org.gatun.coordination.wire.Request.Op;
 import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -186,7 +188,7 @@ class StoreFaultTest extends StoreFixture {
         }
         // At most five of these frames are credit.
         cluster.await(() -> keepalives.get() > 6);
-        client.store.client.call(new Request(Op.RENEW, session.key, 0)).thenRun(() -> order.add("renewal"));
+        client.store.client.call(new Request(Op.RENEW, session.session.key, 0)).thenRun(() -> order.add("renewal"));
         cluster.await(() -> keepalives.get() > 9);
         ALL.forEach(cluster::repairDisk);
         cluster.await(() -> order.size() == 3);

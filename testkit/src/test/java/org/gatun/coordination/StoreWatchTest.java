@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.gatun.GatunException;
+import org.gatun.coordination.wire.Wire;
 import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

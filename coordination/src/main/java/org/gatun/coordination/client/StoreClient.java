@@ -1,0 +1,376 @@
+package org.gatun.coordination.client;
+
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.gatun.GatunException;
+import org.gatun.Member;
+import org.gatun.StateLostException;
+import org.gatun.View;
+import org.gatun.coordination.client.PendingCalls.Pending;
+import org.gatun.coordination.wire.Call;
+import org.gatun.coordination.wire.Channel;
+import org.gatun.coordination.wire.Message;
+import org.gatun.coordination.wire.Position;
+import org.gatun.coordination.wire.Reply;
+import org.gatun.coordination.wire.Request;
+import org.gatun.coordination.wire.Request.Kind;
+import org.gatun.coordination.wire.Request.Op;
+import org.gatun.coordination.wire.ReservedKeys;
+import org.gatun.coordination.wire.Response;
+import org.gatun.coordination.wire.Scheduler;
+import org.gatun.coordination.wire.StoreLog;
+import org.gatun.coordination.wire.Wire;
+import org.gatun.ipc.api.CsError;
+import org.gatun.spi.Mailbox;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the calls of a store to one server at a time, and repeats them when it changes the server. Thread-safe: its
+ * monitor guards the fields that are not final, and no dependent action of a caller runs while it is held.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
+public final class StoreClient implements Mailbox.Listener, Channel.Owner {
+    /** How often a client without calls refreshes its position, which the servers' reply cache needs. */
+    private static final long IDLE_PING_NS = TimeUnit.MINUTES.toNanos(1);
+    /** The stall bounds for which closing waits. That allows for one change of the server. */
+    private static final int CLOSE_STALL_BOUNDS = 2;
+
+    public final String name;
+    public final JobThreads jobs;
+    public final Scheduler scheduler = new Scheduler("gatun-store", this::onFailure);
+    /** The sessions that have not ended. */
+    public final Set<ClientSession> sessions = ConcurrentHashMap.newKeySet();
+    /** Makes the keys of sessions and locks unique. */
+    public final AtomicLong sequence = new AtomicLong();
+    /** The number of restores in progress. Their uploads need the client to keep its server. */
+    public final AtomicInteger restoresInProgress = new AtomicInteger();
+
+    private final PendingCalls calls = new PendingCalls();
+    private final Object closing = new Object();
+
+    private volatile @Nullable Mailbox mailbox;
+    private volatile @Nullable GatunException closeReason;
+    private @Nullable ServerSelector selector;
+    private @Nullable Channel channel;
+    private @Nullable ClientSession lockSession;
+    private @Nullable Pending ping;
+    private long pingedNs = System.nanoTime();
+    private long lastChannelId;
+    private boolean isCutOff;
+    private Position seen = Position.UNKNOWN;
+
+    public StoreClient(final String name) {
+        this.name = name;
+        jobs = new JobThreads("store " + name);
+    }
+
+    private Mailbox mailbox() {
+        return Objects.requireNonNull(mailbox);
+    }
+
+    private ServerSelector selector() {
+        return Objects.requireNonNull(selector);
+    }
+
+    public synchronized <T> T withSelector(final Function<ServerSelector, T> action) {
+        return action.apply(selector());
+    }
+
+    public Member self() {
+        final Member address = mailbox().self();
+        return new Member(address.nodeId(), mailbox().pid(), address.incarnation());
+    }
+
+    /** Returns the session that all locks of this client share. */
+    public ClientSession lockSession() {
+        synchronized (sessions) {
+            if (lockSession == null || !lockSession.isOpen()) {
+                lockSession = new ClientSession(this);
+            }
+            return lockSession;
+        }
+    }
+
+    /** Begins a call without blocking. The writes of this client take effect in the order of these calls. */
+    public synchronized Pending call(final Request request) {
+        final Pending call = calls.add(request);
+        call.whenComplete((reply, failure) -> {
+            if (failure != null) {
+                withdraw(call);
+            }
+        });
+        if (closeReason != null && request.op() != Op.RELEASE) {
+            call.completeExceptionally(closeReason);
+        } else if (call.request.isPrompt()) {
+            selector().expectReply();
+        }
+        flush();
+        return call;
+    }
+
+    private synchronized void withdraw(final Pending call) {
+        calls.withdraw(call);
+        flush();
+    }
+
+    private void flush() {
+        if (channel != null) {
+            channel.flush();
+        }
+    }
+
+    @Override
+    public byte @Nullable [] nextMessage() {
+        final Call call = calls.poll(mailbox().self().incarnation(), seen);
+        return call == null ? null : Wire.encode(call, Call::write);
+    }
+
+    /** Withdraws the call that creates the key of a lock, and removes that key if a server may have received the call. */
+    public CompletableFuture<?> undo(final Pending creation) {
+        creation.cancel(false);
+        synchronized (this) {
+            withdraw(creation);
+            return creation.wasSent ? remove(creation.request.key()) : CompletableFuture.completedFuture(true);
+        }
+    }
+
+    /** Deletes the key of a lock or a session, however many attempts it takes. The future reports only the first. */
+    public CompletableFuture<Reply> remove(final String key) {
+        return call(new Request(Op.DELETE, key, Request.ANY)).whenComplete((reply, failure) -> {
+            // A recovery deletes all such keys.
+            if (failure != null && closeReason == null && !(failure instanceof StateLostException)) {
+                scheduler.runAfter(Scheduler.TICK_NS, () -> remove(key));
+            }
+        });
+    }
+
+    @Override
+    public synchronized void onOpen(final Mailbox opened) {
+        mailbox = opened;
+        selector = new ServerSelector(opened);
+        scheduler.repeat(Scheduler.TICK_NS, this::onTick);
+    }
+
+    @Override
+    public synchronized void onView(final View view) {
+        selector().forget(view.left()::contains);
+        if (channel != null && view.left().contains(channel.peer)) {
+            closeChannel();
+        } else if (channel != null && !calls.isEmpty()) {
+            // It reveals a frame that a change of the ring has lost.
+            ping();
+        }
+    }
+
+    @Override
+    public synchronized void onDisconnect() {
+        selector().forget(server -> true);
+        closeChannel();
+    }
+
+    private void closeChannel() {
+        if (channel != null) {
+            channel.close();
+            channel = null;
+            selector().onChannelClosed();
+        }
+    }
+
+    private synchronized void onTick() {
+        selector().onTick();
+        if (System.nanoTime() - pingedNs
+                >= (calls.isEmpty() ? IDLE_PING_NS : selector().stallBoundNs())) {
+            ping();
+        }
+        final boolean wasCutOff = isCutOff;
+        isCutOff = selector().isCutOff();
+        if (isCutOff != wasCutOff) {
+            StoreLog.log(
+                    isCutOff ? Level.WARNING : Level.INFO,
+                    name,
+                    isCutOff ? "calls are blocked: " + describeDelay() : "a server responds again");
+        }
+    }
+
+    /** Tests the server, which a call that waits for a change does not. */
+    private void ping() {
+        if (ping == null || ping.isDone()) {
+            pingedNs = System.nanoTime();
+            ping = call(Request.PING);
+        }
+    }
+
+    public synchronized boolean isCutOff() {
+        return isCutOff && selector().isCutOff();
+    }
+
+    public synchronized String describeDelay() {
+        return selector().describeDelay(name);
+    }
+
+    @Override
+    public void onMessage(final Member from, final ByteBuffer bytes) {
+        final List<Runnable> completions = new ArrayList<>();
+        synchronized (this) {
+            switch (Message.decode(bytes)) {
+                case Message.Announce _ -> selector().onAnnounce(from);
+                case Message.Report report -> selector().onReport(from, report);
+                case Message.Offer offer -> {
+                    if (observe(offer.position(), completions)) {
+                        onOffer(from, offer);
+                    }
+                }
+                case Message.Frame frame when isCurrent(from, frame.channel()) -> onFrame(frame, completions);
+                case Message.Reset(long id) when isCurrent(from, id) -> closeChannel();
+                case null, default -> {}
+            }
+        }
+        completions.forEach(Runnable::run);
+    }
+
+    private boolean isCurrent(final Member server, final long id) {
+        return channel != null && channel.id == id && channel.peer.equals(server);
+    }
+
+    /** Returns false, and fails this client, if a server has another state than the one that it has seen. */
+    private boolean observe(final Position position, final List<Runnable> completions) {
+        if (seen.conflictsWith(position)) {
+            completions.add(() -> fail(Reply.OTHER_STATE.exception()));
+            return false;
+        }
+        seen = position.index() > seen.index() ? position : seen;
+        return true;
+    }
+
+    private void onOffer(final Member server, final Message.Offer offer) {
+        if ((channel == null || restoresInProgress.get() == 0) && selector().onOffer(server, offer)) {
+            if (channel != null) {
+                channel.close();
+            }
+            channel = new Channel(mailbox(), scheduler, this, server, ++lastChannelId);
+            calls.resend();
+            ping();
+            flush();
+        }
+    }
+
+    private void onFrame(final Message.Frame frame, final List<Runnable> completions) {
+        final Response response;
+        try {
+            response = Objects.requireNonNull(channel).receive(frame, Response::read);
+        } catch (final UncheckedIOException e) {
+            closeChannel();
+            return;
+        }
+        final boolean completesOldest = response != null && calls.isOldestPrompt(response.number());
+        if (response != null && observe(response.position(), completions)) {
+            addCompletions(calls.onResponse(response), response.reply(), completions);
+        }
+        selector().onFrame();
+        if (frame.bytes().length > 0) {
+            selector().onData(calls.hasPromptCalls(), completesOldest);
+        }
+        flush();
+    }
+
+    private void addCompletions(final @Nullable Pending call, final Reply reply, final List<Runnable> completions) {
+        if (reply.isLoss() && seen.state() != 0) {
+            final List<Pending> waits = calls.all().stream()
+                    .filter(other -> other.request.kind() == Kind.WAIT)
+                    .toList();
+            completions.add(() -> end(waits, reply.exception()));
+        }
+        if (call != null) {
+            completions.add(
+                    reply.isSuccess()
+                            ? () -> call.complete(reply)
+                            : () -> call.completeExceptionally(reply.exception()));
+        }
+    }
+
+    private void end(final List<Pending> failed, final GatunException reason) {
+        List.copyOf(sessions).forEach(session -> session.end(reason));
+        // The last first, or the window would admit writes that are about to fail.
+        failed.reversed().forEach(call -> call.completeExceptionally(reason));
+    }
+
+    public boolean isClosed() {
+        return closeReason != null;
+    }
+
+    /** Ends all sessions and calls, and returns false if that has happened before. */
+    private boolean stop(final GatunException reason) {
+        final List<Pending> failed;
+        synchronized (this) {
+            if (closeReason != null) {
+                return false;
+            }
+            closeReason = reason;
+            failed = calls.all();
+        }
+        end(failed, reason);
+        return true;
+    }
+
+    @Override
+    public void onFailure(final Throwable failure) {
+        fail(Reply.unwrap(failure));
+    }
+
+    private void fail(final GatunException reason) {
+        if (stop(reason)) {
+            StoreLog.log(Level.ERROR, name, "this client has stopped: " + Reply.descriptionOf(reason));
+            leave();
+        }
+    }
+
+    /** Stops the jobs, and then releases the locks. If a job does not stop, they pass on only after their lease. */
+    @Override
+    public void onClose() {
+        final boolean haveJobsStopped = jobs.close();
+        final boolean isInterrupted = Thread.interrupted();
+        synchronized (closing) {
+            if (stop(new GatunException("store " + name + " is closed", CsError.BAD_HANDLE))) {
+                if (haveJobsStopped && sequence.get() > 0 && mailbox().isConnected()) {
+                    awaitQuietly(
+                            call(new Request(Op.RELEASE, ReservedKeys.sessionsOf(self().incarnation()), 0)),
+                            CLOSE_STALL_BOUNDS * withSelector(ServerSelector::stallBoundNs));
+                }
+                leave();
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void leave() {
+        scheduler.close();
+        Optional.ofNullable(mailbox).ifPresent(Mailbox::close);
+    }
+
+    /** Waits for a future, and ignores its outcome. An interrupt ends the wait, and stays set. */
+    public static void awaitQuietly(final CompletableFuture<?> future, final long timeoutNs) {
+        try {
+            future.get(timeoutNs, TimeUnit.NANOSECONDS);
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (final TimeoutException | ExecutionException e) {
+            // The caller has given up what it waits for, and has no use for a failure.
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package org.gatun.coordination.wire;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Set;
+import org.gatun.ReplicaStatus.Phase;
+import org.jspecify.annotations.Nullable;
+
+/** A message between the mailboxes of a store's clients and servers. It begins with {@link #MAGIC} and a byte for its kind. */
+public sealed interface Message {
+    /** "STO" and the version. */
+    int MAGIC = 0x53544f02;
+
+    /** The sender is a server. It sends this to all members at each view. */
+    record Announce() implements Message {}
+
+    /** A client looks for a server. It gets a {@link Report} at once, and an {@link Offer} if the server works. */
+    record Probe() implements Message {}
+
+    /** A server describes itself. */
+    record Report(int nodeId, Phase phase, String description, Set<Integer> voters, Duration lease)
+            implements Message {}
+
+    /** A server has completed a linearizable read since a probe, or has learnt that the state is lost. */
+    record Offer(Position position, long stallBoundNs) implements Message {}
+
+    /**
+     * A part of a {@link Call} or a {@link Response}, or only credit; see {@link Channel}.
+     *
+     * @param sent the bytes that the sender has sent on the channel before
+     * @param received the bytes that it has received
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
+    record Frame(long channel, long sent, long received, boolean isLast, byte[] bytes) implements Message {}
+
+    /** The sender has closed a channel. */
+    record Reset(long channel) implements Message {}
+
+    default byte[] encode() {
+        return Wire.encode(this, Message::write);
+    }
+
+    private void write(final DataOutputStream out) throws IOException {
+        switch (this) {
+            case Announce _ -> writeHeader(out, 1);
+            case Probe _ -> writeHeader(out, 2);
+            case Report server -> {
+                writeHeader(out, 3);
+                out.writeInt(server.nodeId());
+                out.writeUTF(server.phase().name());
+                out.writeUTF(Wire.truncate(server.description()));
+                Wire.writeNodes(server.voters(), out);
+                out.writeLong(server.lease().toMillis());
+            }
+            case Offer offer -> writeHeader(out, 4, offer.position.state(), offer.position.index(), offer.stallBoundNs);
+            case Frame frame -> {
+                writeHeader(out, 5, frame.channel, frame.sent, frame.received);
+                out.writeBoolean(frame.isLast);
+                out.write(frame.bytes);
+            }
+            case Reset reset -> writeHeader(out, 6, reset.channel);
+        }
+    }
+
+    private static void writeHeader(final DataOutputStream out, final int kind, final long... fields)
+            throws IOException {
+        out.writeInt(MAGIC);
+        out.writeByte(kind);
+        for (final long field : fields) {
+            out.writeLong(field);
+        }
+    }
+
+    /** Returns {@code null} for a message of another program or a later release, which must not stop this process. */
+    static @Nullable Message decode(final ByteBuffer bytes) {
+        try {
+            return Wire.decode(bytes, Message::read);
+        } catch (final UncheckedIOException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private static Message read(final DataInputStream in) throws IOException {
+        return switch (in.readInt() == MAGIC ? in.readByte() : 0) {
+            case 1 -> new Announce();
+            case 2 -> new Probe();
+            case 3 ->
+                new Report(
+                        in.readInt(),
+                        Phase.valueOf(in.readUTF()),
+                        in.readUTF(),
+                        Wire.readNodes(in),
+                        Duration.ofMillis(in.readLong()));
+            case 4 -> new Offer(Position.read(in), in.readLong());
+            case 5 ->
+                new Frame(
+                        in.readLong(),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readBoolean(),
+                        Wire.readBytes(in, in.available()));
+            case 6 -> new Reset(in.readLong());
+            default -> throw new IOException("unknown kind of message");
+        };
+    }
+}
