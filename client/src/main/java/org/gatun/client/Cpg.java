@@ -135,7 +135,7 @@ public final class Cpg extends ServiceClient {
     /**
      * Sends up to 32 KiB to another mailbox of the group without blocking, after {@link #joinAsMailbox}.
      *
-     * @param incarnation that of the addressee, or 0 for all mailboxes on all nodes
+     * @param incarnation that of the addressee
      * @return OK; TRY_AGAIN if the connection's queue is full; NOT_SUPPORTED; TOO_BIG; LIBRARY if the connection is lost
      */
     public CsError sendToMailbox(final int nodeId, final long incarnation, final byte[] message) {

@@ -39,9 +39,6 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
     /** Set by the first thread that ends the mailbox, which alone may call {@link Listener#onClose}. */
     private final AtomicBoolean isClosing = new AtomicBoolean();
 
-    /** The members of the last view, or {@code null} before the first. Confined to the loop thread. */
-    private Set<Member> reported;
-
     private volatile Member self;
     private volatile boolean isOpened;
 
@@ -51,12 +48,14 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
      * @param onClosed called once, when it has ended and {@link Listener#onClose} has returned
      */
     JoinedMailbox(
-            final EventLoop loop, final String group, final Listener listener, final Consumer<JoinedMailbox> onClosed) {
+            final EventLoop loop, final String group, final Role role, final Listener listener, final Consumer<JoinedMailbox> onClosed) {
         super(loop);
         this.group = group;
         this.listener = listener;
         this.onClosed = onClosed;
-        RANDOM.nextBytes(secret);
+        do {
+            RANDOM.nextBytes(secret);
+        } while (MailboxMessages.isServer(MailboxMessages.incarnation(secret)) != (role == Role.SERVER));
         incarnation = MailboxMessages.incarnation(secret);
     }
 
@@ -82,10 +81,10 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
 
     /** Handles the events of one connection. */
     private final class CpgHandler implements CpgListener {
-        private final Set<Member> members = new TreeSet<>();
-        private final Set<Member> joined = new TreeSet<>();
-        private final Set<Member> left = new TreeSet<>();
-        private final Map<Member, CpgReason> reasons = new HashMap<>();
+        /** The members that were reported before this mailbox's own join. */
+        private final Set<Member> earlier = new TreeSet<>();
+
+        private boolean hasJoined;
 
         @Override
         public void deliver(
@@ -110,61 +109,43 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
         @Override
         public void configurationChange(
                 final List<CpgMember> none, final List<CpgMember> leaves, final List<CpgMember> joins) {
-            for (final CpgMember leave : leaves) {
-                members.remove(member(leave));
-                joined.remove(member(leave));
-                left.add(member(leave));
-                reasons.put(member(leave), leave.reason());
+            if (isEnded()) {
+                return;
             }
-            for (final CpgMember join : joins) {
-                members.add(member(join));
-                joined.add(member(join));
-                reasons.put(member(join), join.reason());
+            final List<Member> joined = joins.stream().map(JoinedMailbox::member).toList();
+            final List<Member> left = leaves.stream().map(JoinedMailbox::member).toList();
+            if (hasJoined) {
+                listener.onChange(joined, left);
+                return;
             }
-            // The changes of a ring change make one view, when the ring is reported.
-            if (!reasons.containsValue(CpgReason.NODE_UP) && !reasons.containsValue(CpgReason.NODE_DOWN)) {
-                notifyView();
+            left.forEach(earlier::remove);
+            earlier.addAll(joined);
+            if (earlier.remove(self)) {
+                deliverState(this::reportMembers);
+                hasJoined = true;
+            }
+        }
+
+        private void reportMembers() {
+            if (!isOpened) {
+                listener.onOpen(JoinedMailbox.this);
+                isOpened = true;
+            }
+            if (!isEnded()) {
+                listener.onChange(List.copyOf(earlier), List.of());
             }
         }
 
         @Override
         public void totemConfigurationChange(final int ringNodeId, final long ringSequence, final int[] nodeIds) {
-            notifyView();
-        }
-
-        private void notifyView() {
-            if (isEnded() || !members.contains(self)) {
-                return;
+            if (hasJoined && !isEnded()) {
+                listener.onChange(List.of(), List.of());
             }
-            if (reported == null) {
-                joined.retainAll(Set.of(self));
-                reasons.keySet().retainAll(joined);
-            } else if (!isReady()) {
-                joined.removeAll(reported);
-                left.addAll(reported);
-                left.removeAll(members);
-                reasons.clear();
-            }
-            final View view = new View(
-                    List.copyOf(members), List.copyOf(joined), List.copyOf(left), reasons, Optional.empty(), false);
-            reported = Set.copyOf(members);
-            joined.clear();
-            left.clear();
-            reasons.clear();
-            deliverState(() -> {
-                if (!isOpened) {
-                    listener.onOpen(JoinedMailbox.this);
-                    isOpened = true;
-                }
-                if (!isEnded()) {
-                    listener.onView(view);
-                }
-            });
         }
+    }
 
-        private static Member member(final CpgMember record) {
-            return new Member(record.nodeId(), record.pid(), record.incarnation());
-        }
+    private static Member member(final CpgMember record) {
+        return new Member(record.nodeId(), record.pid(), record.incarnation());
     }
 
     @Override
@@ -192,19 +173,9 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
 
     @Override
     public boolean offer(final Member to, final byte[] message) {
-        // A member without an incarnation is no mailbox.
-        return to.incarnation() == MailboxMessages.ALL || send(to.nodeId(), to.incarnation(), message);
-    }
-
-    @Override
-    public boolean offerToAll(final byte[] message) {
-        return send(0, MailboxMessages.ALL, message);
-    }
-
-    private boolean send(final int nodeId, final long to, final byte[] message) {
         synchronized (offers) {
             final Cpg current = connection();
-            return current != null && isReady() && current.sendToMailbox(nodeId, to, message) == CsError.OK;
+            return current != null && isReady() && current.sendToMailbox(to.nodeId(), to.incarnation(), message) == CsError.OK;
         }
     }
 

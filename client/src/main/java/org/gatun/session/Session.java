@@ -81,10 +81,10 @@ public final class Session implements Gatun, Mailbox.Provider {
     }
 
     @Override
-    public Mailbox openMailbox(final String group, final Mailbox.Listener listener) {
+    public Mailbox openMailbox(final String group, final Mailbox.Role role, final Mailbox.Listener listener) {
         Objects.requireNonNull(listener);
         final EventLoop own = new EventLoop(loop.engine, pollers.get(), true);
-        final JoinedMailbox mailbox = new JoinedMailbox(own, group, listener, mailboxes::remove);
+        final JoinedMailbox mailbox = new JoinedMailbox(own, group, role, listener, mailboxes::remove);
         mailboxes.addFirst(mailbox);
         try {
             loop.checkOpen();

@@ -1,8 +1,8 @@
 package org.gatun.spi;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.gatun.Member;
-import org.gatun.View;
 
 /**
  * A membership in a process group whose messages can go to a single member. A message for a member of the same node never
@@ -16,10 +16,18 @@ public interface Mailbox extends AutoCloseable {
     /** The maximum length of a message in bytes. */
     int MAX_MESSAGE_BYTES = 32 * 1024;
 
+    /** What a mailbox learns about the others. */
+    enum Role {
+        /** It is notified of all members, and of their exits. It must limit what it sends to a slow reader. */
+        SERVER,
+        /** It is notified only of servers. Its offers are refused while a local server reads more slowly than it sends. */
+        CLIENT
+    }
+
     /** Opens mailboxes. Every {@link org.gatun.Gatun} of this library implements it. */
     interface Provider {
         /** Joins a group, and blocks and fails like {@link org.gatun.Gatun#join}. Throws NOT_SUPPORTED on C corosync. */
-        Mailbox openMailbox(String group, Listener listener);
+        Mailbox openMailbox(String group, Role role, Listener listener);
     }
 
     /** Receives the events of a mailbox. All but {@link #onClose} run on its event thread, and must not block. */
@@ -30,14 +38,17 @@ public interface Mailbox extends AutoCloseable {
         /** Called with an array-backed buffer, which the listener may keep. */
         void onMessage(Member from, ByteBuffer message);
 
-        /** Called when the members or the ring have changed, and after each reconnection. It reports neither quorum nor gaps. */
-        void onView(View view);
+        /**
+         * Called when other members have joined or left. The first call of each connection reports all as joined. With two empty
+         * lists, it may report a change of the ring. It reports neither quorum nor gaps.
+         */
+        void onChange(List<Member> joined, List<Member> left);
 
-        /** Called when the connection to the engine is lost. The next event is a view. */
+        /** Called when the connection to the engine is lost. The next event is a change. */
         void onDisconnect();
 
         /**
-         * Called with proof that the process of a former member has exited. A lost connection, a stopped engine or a silent
+         * Called in a server with proof that the process of a former member has exited. A lost connection, a stopped engine or a silent
          * node is no such proof. The call may be repeated, and is missed by members outside that node's ring.
          *
          * @param incarnation the member's {@link Member#incarnation}
@@ -69,9 +80,6 @@ public interface Mailbox extends AutoCloseable {
      * @return {@code false} if nothing was sent, because of backpressure, a lost connection or too long a message
      */
     boolean offer(Member to, byte[] message);
-
-    /** Sends a message like {@link #offer}, but to all members. It is not ordered with the messages to single members. */
-    boolean offerToAll(byte[] message);
 
     /** Leaves the group. Idempotent. May be called from any thread. */
     @Override

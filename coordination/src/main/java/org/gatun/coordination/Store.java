@@ -88,7 +88,7 @@ public final class Store implements AutoCloseable {
     public static Store open(final Gatun gatun, final String name) {
         final StoreClient client = new StoreClient(name);
         try {
-            join(gatun, name, client);
+            join(gatun, name, Mailbox.Role.CLIENT, client);
             return new Store(client, FOREVER, "");
         } catch (final RuntimeException | Error e) {
             client.onClose();
@@ -100,12 +100,12 @@ public final class Store implements AutoCloseable {
         return "store." + checkKey(name);
     }
 
-    static void join(final Gatun gatun, final String name, final Mailbox.Listener listener) {
+    static void join(final Gatun gatun, final String name, final Mailbox.Role role, final Mailbox.Listener listener) {
         if (!(gatun instanceof final Mailbox.Provider provider)) {
             throw new IllegalArgumentException(
                     "not a connection of this library: " + gatun.getClass().getName());
         }
-        provider.openMailbox(groupOf(name), listener);
+        provider.openMailbox(groupOf(name), role, listener);
     }
 
     static String checkKey(final String key) {

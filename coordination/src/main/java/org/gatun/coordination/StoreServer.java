@@ -12,6 +12,7 @@ import org.gatun.coordination.server.ServerAgent;
 import org.gatun.coordination.wire.LeaseTiming;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.ipc.api.CsError;
+import org.gatun.spi.Mailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,7 +152,7 @@ public final class StoreServer implements AutoCloseable {
                 Store.groupOf(name),
                 new ServerAgent.Settings(options.replica, options.quotaBytes, () -> options.leaseMs(gatun.keys())));
         try {
-            Store.join(gatun, name, agent);
+            Store.join(gatun, name, Mailbox.Role.SERVER, agent);
             return new StoreServer(agent);
         } catch (final RuntimeException | Error e) {
             agent.close();

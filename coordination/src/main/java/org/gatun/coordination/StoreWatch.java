@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.gatun.GatunException;
 import org.gatun.coordination.client.PendingCalls;
+import org.gatun.coordination.client.PendingCalls.Pending;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.Request;
 import org.gatun.coordination.wire.Request.Op;

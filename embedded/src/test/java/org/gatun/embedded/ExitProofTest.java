@@ -35,7 +35,7 @@ class ExitProofTest {
     private static final class Recorder implements Mailbox.Listener {
         final Set<Long> exits = ConcurrentHashMap.newKeySet();
         final Set<Long> senders = ConcurrentHashMap.newKeySet();
-        volatile List<Member> members = List.of();
+        final Set<Member> members = ConcurrentHashMap.newKeySet();
         volatile Mailbox mailbox;
 
         @Override
@@ -53,13 +53,14 @@ class ExitProofTest {
         }
 
         @Override
-        public void onView(final View view) {
-            members = view.members();
+        public void onChange(final List<Member> joined, final List<Member> left) {
+            members.addAll(joined);
+            left.forEach(members::remove);
         }
 
         @Override
         public void onDisconnect() {
-            members = List.of();
+            members.clear();
         }
 
         @Override
@@ -96,7 +97,7 @@ class ExitProofTest {
 
     private static Recorder open(final Gatun gatun) {
         final Recorder recorder = new Recorder();
-        ((Mailbox.Provider) gatun).openMailbox("mail", recorder);
+        ((Mailbox.Provider) gatun).openMailbox("mail", Mailbox.Role.SERVER, recorder);
         return recorder;
     }
 
@@ -161,7 +162,7 @@ class ExitProofTest {
         final long client = awaitMailbox(child);
 
         stopped.close();
-        await(() -> observer.members.size() == 1);
+        await(() -> observer.members.isEmpty());
         keep(engine(port, 2, ipcType));
         ping(client);
         assertTrue(observer.exits.isEmpty());
@@ -196,7 +197,7 @@ class ExitProofTest {
 
     private void ping(final long incarnation) throws InterruptedException {
         observer.senders.clear();
-        await(() -> observer.mailbox.offerToAll(new byte[Mailbox.MAX_MESSAGE_BYTES])
+        await(() -> observer.members.stream().allMatch(member -> observer.mailbox.offer(member, new byte[Mailbox.MAX_MESSAGE_BYTES]))
                 && observer.senders.contains(incarnation));
     }
 

@@ -56,7 +56,7 @@ class EmbeddedEngineTest {
         return builder;
     }
 
-    private static void sendToAllMailboxes(final Gatun gatun) {
+    private static void useMailbox(final Gatun gatun) {
         final CompletableFuture<Integer> length = new CompletableFuture<>();
         final Mailbox.Listener listener = new Mailbox.Listener() {
             @Override
@@ -68,7 +68,7 @@ class EmbeddedEngineTest {
             }
 
             @Override
-            public void onView(final View view) {}
+            public void onChange(final List<Member> joined, final List<Member> left) {}
 
             @Override
             public void onDisconnect() {}
@@ -76,8 +76,9 @@ class EmbeddedEngineTest {
             @Override
             public void onClose() {}
         };
-        try (Mailbox mailbox = ((Mailbox.Provider) gatun).openMailbox("mail", listener)) {
-            assertTrue(mailbox.offerToAll(new byte[Mailbox.MAX_MESSAGE_BYTES]));
+        try (Mailbox mailbox = ((Mailbox.Provider) gatun).openMailbox("mail", Mailbox.Role.SERVER, listener)) {
+            assertTrue(mailbox.offer(new Member(2, 1, 1), new byte[Mailbox.MAX_MESSAGE_BYTES]));
+            assertTrue(mailbox.offer(mailbox.self(), new byte[Mailbox.MAX_MESSAGE_BYTES]));
             assertEquals(Mailbox.MAX_MESSAGE_BYTES, length.join());
         }
     }
@@ -99,7 +100,7 @@ class EmbeddedEngineTest {
                 gatun.quorum().await();
                 Await.untilTrue("both are members", () -> group.view().members().size() == 2, cluster::diagnosis);
                 // C corosync must pass over this message and deliver the next.
-                sendToAllMailboxes(gatun);
+                useMailbox(gatun);
                 group.send("\u0001gatun-mark java");
                 peer.await("end start n=0");
                 peer.command("mark c");

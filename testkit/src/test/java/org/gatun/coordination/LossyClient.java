@@ -25,7 +25,7 @@ final class LossyClient {
                 getClass().getClassLoader(),
                 new Class<?>[] {Gatun.class, Mailbox.Provider.class},
                 (_, _, arguments) ->
-                        provider.openMailbox((String) arguments[0], lossy((Mailbox.Listener) arguments[1]))));
+                        provider.openMailbox((String) arguments[0], (Mailbox.Role) arguments[1], lossy((Mailbox.Listener) arguments[2]))));
     }
 
     private Mailbox.Listener lossy(final Mailbox.Listener listener) {

@@ -41,7 +41,7 @@ class StoreRecoveryTest extends StoreFixture {
         final long last = stores[1].put("a", bytes("later"));
         final CompletableFuture<List<Entry>> watch = inBackground(stores[3].watch("", last)::take);
         final LockGrant held = stores[2].lock("l").acquire();
-        late.isDropped = message -> !(message instanceof Message.Announce);
+        late.isDropped = _ -> true;
         final CompletableFuture<Long> write = late.store.writeAsync(Write.put("a", bytes("of the old state")));
         awaitReady(1);
         loseDirectories(remedy.equals("recover") ? List.of(2, 3) : ALL);

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.gatun.Gatun;
@@ -22,8 +24,9 @@ class MailboxTest {
 
     private static final class Recorder implements Mailbox.Listener {
         final List<String> events = new CopyOnWriteArrayList<>();
-        final List<View> views = new CopyOnWriteArrayList<>();
+        final Set<Member> members = ConcurrentHashMap.newKeySet();
         volatile Mailbox mailbox;
+        volatile Member farewellTo = new Member(1, 1, 1);
 
         @Override
         public void onOpen(final Mailbox opened) {
@@ -36,11 +39,12 @@ class MailboxTest {
         }
 
         @Override
-        public void onView(final View view) {
+        public void onChange(final List<Member> joined, final List<Member> left) {
             if (!mailbox.offer(new Member(self().nodeId(), 1, 2), new byte[0]) && mailbox.isConnected()) {
-                events.add("refused in a view");
+                events.add("refused in a change");
             }
-            views.add(view);
+            members.addAll(joined);
+            left.forEach(members::remove);
         }
 
         @Override
@@ -53,7 +57,7 @@ class MailboxTest {
 
         @Override
         public void onClose() {
-            events.add("close " + mailbox.offerToAll("bye".getBytes(UTF_8)));
+            events.add("close " + mailbox.offer(farewellTo, "bye".getBytes(UTF_8)));
         }
 
         Member self() {
@@ -69,7 +73,7 @@ class MailboxTest {
 
     private static Recorder open(final Gatun gatun) {
         final Recorder recorder = new Recorder();
-        ((Mailbox.Provider) gatun).openMailbox("mail", recorder);
+        ((Mailbox.Provider) gatun).openMailbox("mail", Mailbox.Role.SERVER, recorder);
         return recorder;
     }
 
@@ -90,9 +94,8 @@ class MailboxTest {
         for (final Recorder to : List.of(sender, local, remote)) {
             expect(to, sender.send(to, "x".repeat(Mailbox.MAX_MESSAGE_BYTES)), sender.send(to, ""));
         }
-        assertTrue(sender.mailbox.offerToAll("all".getBytes(UTF_8)));
 
-        List.of(sender, local, remote, bystander).forEach(each -> expect(each, sender.self() + " all"));
+        expect(bystander, sender.send(bystander, "first"));
     }
 
     @Test
@@ -115,12 +118,11 @@ class MailboxTest {
         final List<Member> many =
                 Stream.generate(() -> open(process).self()).limit(130).sorted().toList();
         final Recorder last = open(cluster.connect(2));
-        assertEquals(131, last.views.getFirst().members().size());
-        assertEquals(List.of(last.self()), last.views.getFirst().joined());
+        assertEquals(Set.copyOf(many), last.members);
 
         cluster.crash(1);
 
-        cluster.await(() -> last.views.stream().anyMatch(view -> view.left().equals(many)));
+        cluster.await(last.members::isEmpty);
     }
 
     @Test
@@ -151,12 +153,13 @@ class MailboxTest {
         final Recorder closed = open(process);
 
         closed.mailbox.close();
+        notified.farewellTo = remote.self();
         process.close();
 
         assertTrue(notified.events.contains("close true"));
         expect(closed);
         expect(remote, notified.self() + " bye");
-        assertFalse(notified.mailbox.offerToAll(new byte[1]));
+        assertFalse(notified.mailbox.offer(remote.self(), new byte[1]));
     }
 
     @Test
@@ -164,7 +167,7 @@ class MailboxTest {
         final Recorder sender = open(cluster.connect(1));
 
         cluster.pause(1);
-        cluster.await(() -> !sender.mailbox.offerToAll(new byte[Mailbox.MAX_MESSAGE_BYTES]));
+        cluster.await(() -> !sender.mailbox.offer(sender.self(), new byte[Mailbox.MAX_MESSAGE_BYTES]));
         cluster.crash(1);
 
         assertFalse(sender.mailbox.isConnected());

@@ -97,11 +97,10 @@ public final class ServerSelector {
                 || backoff == 1 && server.nodeId() == localNode && current.nodeId() != localNode;
     }
 
-    void onAnnounce(final Member server) {
-        servers.putIfAbsent(server, Optional.empty());
-        if (isWanted(server)) {
-            probe(server);
-        }
+    /** Also called without servers after a change of the ring, which may have lost a probe. */
+    void onServersJoined(final List<Member> joined) {
+        joined.forEach(server -> servers.putIfAbsent(server, Optional.empty()));
+        probeWanted();
     }
 
     void onReport(final Member server, final Message.Report report) {

@@ -166,14 +166,15 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
     }
 
     @Override
-    public synchronized void onView(final View view) {
-        selector().forget(view.left()::contains);
-        if (channel != null && view.left().contains(channel.peer)) {
+    public synchronized void onChange(final List<Member> joined, final List<Member> left) {
+        selector().forget(left::contains);
+        if (channel != null && left.contains(channel.peer)) {
             closeChannel();
         } else if (channel != null && !calls.isEmpty()) {
             // It reveals a frame that a change of the ring has lost.
             ping();
         }
+        selector().onServersJoined(joined);
     }
 
     @Override
@@ -227,7 +228,6 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
         final List<Runnable> completions = new ArrayList<>();
         synchronized (this) {
             switch (Message.decode(bytes)) {
-                case Message.Announce _ -> selector().onAnnounce(from);
                 case Message.Report report -> selector().onReport(from, report);
                 case Message.Offer offer -> {
                     if (observe(offer.position(), completions)) {

@@ -74,7 +74,6 @@ public final class ServerAgent implements Mailbox.Listener {
     /** The keys of this server's own commands that have no result yet. */
     private final Set<String> submitted = ConcurrentHashMap.newKeySet();
 
-    private final AtomicBoolean isAnnouncementDue = new AtomicBoolean();
     private final AtomicBoolean hasWarnedFull = new AtomicBoolean();
 
     private volatile @Nullable Mailbox mailbox;
@@ -133,16 +132,8 @@ public final class ServerAgent implements Mailbox.Listener {
     }
 
     @Override
-    public void onView(final View view) {
-        view.left().forEach(this::forget);
-        isAnnouncementDue.set(true);
-        announceIfDue();
-    }
-
-    private void announceIfDue() {
-        if (isAnnouncementDue.getAndSet(false) && !mailbox().offerToAll(new Message.Announce().encode())) {
-            isAnnouncementDue.set(true);
-        }
+    public void onChange(final List<Member> joined, final List<Member> left) {
+        left.forEach(this::forget);
     }
 
     @Override
@@ -281,7 +272,6 @@ public final class ServerAgent implements Mailbox.Listener {
             close();
             return;
         }
-        announceIfDue();
         executor.submitBacklog();
         final ReplicaStatus status = replica.status();
         if (status.phase() == Phase.READY) {

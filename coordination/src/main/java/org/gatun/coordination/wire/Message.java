@@ -15,9 +15,6 @@ public sealed interface Message {
     /** "STO" and the version. */
     int MAGIC = 0x53544f02;
 
-    /** The sender is a server. It sends this to all members at each view. */
-    record Announce() implements Message {}
-
     /** A client looks for a server. It gets a {@link Report} at once, and an {@link Offer} if the server works. */
     record Probe() implements Message {}
 
@@ -46,7 +43,6 @@ public sealed interface Message {
 
     private void write(final DataOutputStream out) throws IOException {
         switch (this) {
-            case Announce _ -> writeHeader(out, 1);
             case Probe _ -> writeHeader(out, 2);
             case Report server -> {
                 writeHeader(out, 3);
@@ -86,7 +82,6 @@ public sealed interface Message {
 
     private static Message read(final DataInputStream in) throws IOException {
         return switch (in.readInt() == MAGIC ? in.readByte() : 0) {
-            case 1 -> new Announce();
             case 2 -> new Probe();
             case 3 ->
                 new Report(

@@ -86,7 +86,6 @@ final class FrozenMessagesTest {
     /** Returns a message of each kind, for each operation and status. */
     private static Map<String, Message> messages() {
         final Map<String, Message> messages = new LinkedHashMap<>();
-        messages.put("announce", new Message.Announce());
         messages.put("probe", new Message.Probe());
         messages.put("report", new Message.Report(2, Phase.READY, "ready", Set.of(1, 2, 3), Duration.ofSeconds(16)));
         messages.put("offer", new Message.Offer(SEEN, 20));

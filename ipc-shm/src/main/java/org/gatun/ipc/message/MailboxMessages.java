@@ -10,7 +10,7 @@ import java.security.NoSuchAlgorithmException;
  * <pre>
  *  message          id  length   offset  type      field
  *  request JOIN      0     184      168  16 bytes  secret; the rest is a usual JOIN
- *  request SEND     14    32+n       16  u64       incarnation of the addressee, or 0 for all mailboxes
+ *  request SEND     14    32+n       16  u64       incarnation of the addressee
  *                                    24  u32       its node id
  *                                    32  n bytes   data
  *  event MESSAGE    67    40+n       24  u64       incarnation of the sender
@@ -19,8 +19,8 @@ import java.security.NoSuchAlgorithmException;
  *                                    40  n bytes   data
  *  event EXIT       68      40       24  u64       incarnation of a mailbox whose process has exited
  * </pre>
- * SEND has no response. The CONFIGURATION events of a mailbox list only the changes, but all of them. The first ones report
- * the other members as joined, and then the mailbox itself. Stateless and thread-safe.
+ * SEND has no response. The CONFIGURATION events of a mailbox list only the changes, which for a client are those of servers.
+ * The first ones report the other members as joined, and then the mailbox itself. Only servers get EXIT. Stateless and thread-safe.
  */
 public final class MailboxMessages {
     public static final int JOIN_SECRET = CpgMessages.JOIN_LENGTH;
@@ -31,8 +31,6 @@ public final class MailboxMessages {
     public static final int SEND_INCARNATION = 16;
     public static final int SEND_NODE_ID = 24;
     public static final int SEND_DATA = 32;
-    /** The incarnation that addresses all mailboxes of the group. */
-    public static final long ALL = 0;
     /** Maximum length of a message's data in bytes. */
     public static final int DATA_MAX = 32 * 1024;
 
@@ -46,7 +44,15 @@ public final class MailboxMessages {
     /** Above every process id of Linux, which has at most 22 bits. */
     private static final int FIRST_PID = 1 << 30;
 
+    /** Set in the incarnation of a server, so that every node knows a mailbox's role. */
+    private static final long SERVER_BIT = 0x8000;
+
     private MailboxMessages() {}
+
+    /** Returns whether a mailbox is a server, and not a client. It has chosen its secret accordingly. */
+    public static boolean isServer(final long incarnation) {
+        return (incarnation & SERVER_BIT) != 0;
+    }
 
     /**
      * Returns the incarnation of a mailbox, which is never 0. It is a hash, so that no process can join with the incarnation

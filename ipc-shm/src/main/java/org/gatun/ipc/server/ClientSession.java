@@ -45,6 +45,17 @@ public interface ClientSession {
         return false;
     }
 
+    /** Returns a number that changes whenever an event is passed to the client. */
+    default long dispatchedEvents() {
+        return 0;
+    }
+
+    /** Stops reading the client's requests, which then wait in its queue. */
+    default void suspendRequests() {}
+
+    /** Reads the client's requests again. */
+    default void resumeRequests() {}
+
     /** Returns whether the client has not read all events that were sent to it. The client can forge the result. */
     boolean hasUnreadEvents();
 

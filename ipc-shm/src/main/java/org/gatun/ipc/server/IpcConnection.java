@@ -46,6 +46,7 @@ public abstract class IpcConnection implements ClientSession {
     private int queuedSinceEmpty;
     private Object attachment;
     private int flowControl;
+    private boolean isSuspended;
     private boolean connected;
     private boolean closed;
     private boolean clientGone;
@@ -143,6 +144,22 @@ public abstract class IpcConnection implements ClientSession {
             fault(e);
             return false;
         }
+    }
+
+    @Override
+    public final long dispatchedEvents() {
+        return statistics.dispatched;
+    }
+
+    @Override
+    public final void suspendRequests() {
+        isSuspended = true;
+    }
+
+    @Override
+    public final void resumeRequests() {
+        isSuspended = false;
+        markReady();
     }
 
     /** Returns the number of events in the overflow queue. */
@@ -453,7 +470,7 @@ public abstract class IpcConnection implements ClientSession {
     }
 
     private boolean mayRead() {
-        return !closed && flowControl == 0;
+        return !closed && !isSuspended && flowControl == 0;
     }
 
     /** Returns whether requests are waiting that flow control allows the server to read. */

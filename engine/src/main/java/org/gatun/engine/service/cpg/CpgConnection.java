@@ -1,6 +1,7 @@
 package org.gatun.engine.service.cpg;
 
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.MailboxMessages;
 import org.gatun.ipc.server.ClientSession;
 
 /** Per-client state of the cpg service. Not thread-safe. */
@@ -27,6 +28,9 @@ final class CpgConnection {
 
     /** Whether the last join was that of a mailbox; see {@link CpgMailboxes}. */
     boolean isMailbox;
+
+    /** What a mailbox has added to overflow queues since it last waited; see {@link MailboxBackpressure}. */
+    long queuedBytes;
 
     boolean isFinalised;
     /** Whether {@link CpgEventGate} queues the events of this client. */
@@ -62,6 +66,10 @@ final class CpgConnection {
             group.remove(this);
             group = null;
         }
+    }
+
+    boolean isServerMailbox() {
+        return isMailbox && MailboxMessages.isServer(incarnation);
     }
 
     /** Returns whether this client may multicast to its group. */

@@ -20,7 +20,7 @@ import org.gatun.ipc.message.RequestHeader;
  *      20     4  reason u32      of a leave
  *      24   136  group  name136
  *     160     8  from   u64      the incarnation of the sender, or of the mailbox whose process has exited
- *     168     8  to     u64      the incarnation of the addressee, or 0 for all mailboxes
+ *     168     8  to     u64      the incarnation of the addressee of a message, or 0
  *     176     n  data            the message or the commitment; extends to the end
  * </pre>
  * Forwarding does not allocate. Not thread-safe.
@@ -33,6 +33,8 @@ final class CpgMailboxes {
     private static final int TO = 168;
     private static final int DATA = 176;
 
+    private static final long NO_ADDRESSEE = 0;
+
     private static final int MESSAGE = 1;
     private static final int EXIT = 2;
     private static final int COMMITMENT = 3;
@@ -42,6 +44,7 @@ final class CpgMailboxes {
     private final CpgDelivery delivery;
     private final ServiceContext context;
     private final GroupTable groups;
+    private final MailboxBackpressure backpressure;
     private final MessageWriter head = new MessageWriter().begin(DATA);
     private final MessageWriter event = new MessageWriter().begin(MailboxMessages.EVENT_DATA);
 
@@ -49,6 +52,7 @@ final class CpgMailboxes {
         this.delivery = delivery;
         this.context = context;
         this.groups = groups;
+        backpressure = new MailboxBackpressure(context.timers());
     }
 
     /** Returns whether a JOIN_LIST is for {@link #onMessage}. */
@@ -60,13 +64,13 @@ final class CpgMailboxes {
 
     /** Sends the join of a mailbox, and returns false if the send queue is full. */
     boolean sendJoin(final MemorySegment nameField, final long incarnation) {
-        beginMulticast(JOIN, nameField, incarnation, MailboxMessages.ALL);
+        beginMulticast(JOIN, nameField, incarnation, NO_ADDRESSEE);
         return context.multicast(CpgExecMessages.JOIN_LIST, CpgExecMessages.ENTRIES, head);
     }
 
     /** Sends the leave of a mailbox, and returns false if the send queue is full. */
     boolean sendLeave(final MemorySegment nameField, final long incarnation, final int reason) {
-        beginMulticast(LEAVE, nameField, incarnation, MailboxMessages.ALL);
+        beginMulticast(LEAVE, nameField, incarnation, NO_ADDRESSEE);
         return context.multicast(CpgExecMessages.JOIN_LIST, CpgExecMessages.ENTRIES, head.putInt(REASON, reason));
     }
 
@@ -78,9 +82,12 @@ final class CpgMailboxes {
         }
         final long to = request.getLong(MailboxMessages.SEND_INCARNATION);
         final long data = request.offsetOf(MailboxMessages.SEND_DATA);
-        if (to != MailboxMessages.ALL && request.getInt(MailboxMessages.SEND_NODE_ID) == context.localNodeId()) {
+        if (request.getInt(MailboxMessages.SEND_NODE_ID) == context.localNodeId()) {
             beginEvent(MailboxMessages.MESSAGE_EVENT, context.localNodeId(), from.incarnation, length);
-            deliver(from.group, to, request.segment(), data, length);
+            final CpgConnection addressee = deliver(from.group, to, request.segment(), data, length);
+            if (addressee != null) {
+                backpressure.onDelivered(from, addressee, event.length() + length);
+            }
             return true;
         }
         beginMulticast(MESSAGE, from.group.nameField, from.incarnation, to);
@@ -89,13 +96,13 @@ final class CpgMailboxes {
 
     /** Reports that the process of a mailbox has exited, and returns false if the send queue is full. */
     boolean sendExit(final CpgGroup group, final long incarnation) {
-        beginMulticast(EXIT, group.nameField, incarnation, MailboxMessages.ALL);
+        beginMulticast(EXIT, group.nameField, incarnation, NO_ADDRESSEE);
         return multicast(head.segment(), 0, 0);
     }
 
     /** Announces that the exit notice with this commitment will also prove the exit of a mailbox's process. */
     void sendCommitment(final CpgConnection mailbox, final MemorySegment commitment) {
-        beginMulticast(COMMITMENT, mailbox.group.nameField, mailbox.incarnation, MailboxMessages.ALL);
+        beginMulticast(COMMITMENT, mailbox.group.nameField, mailbox.incarnation, NO_ADDRESSEE);
         multicast(commitment, 0, ExitNotice.COMMITMENT_LENGTH);
     }
 
@@ -124,7 +131,11 @@ final class CpgMailboxes {
             }
             case EXIT -> {
                 beginEvent(MailboxMessages.EXIT_EVENT, nodeId, from, 0);
-                deliver(group, MailboxMessages.ALL, event.segment(), 0, 0);
+                for (final CpgConnection connection : group.connections) {
+                    if (connection.isServerMailbox() && connection.receives()) {
+                        connection.session.event(event.segment(), 0, event.length(), event.segment(), 0, 0);
+                    }
+                }
             }
             case COMMITMENT -> {
                 final CpgGroupMember member = group.find(nodeId, MailboxMessages.pid(from));
@@ -155,14 +166,15 @@ final class CpgMailboxes {
                 .putHeader(id, event.length() + length, CsError.OK);
     }
 
-    private void deliver(
+    /** Passes the event that was begun to a local mailbox, and returns that, or {@code null} if there is none. */
+    private CpgConnection deliver(
             final CpgGroup group, final long to, final MemorySegment data, final long offset, final int length) {
         for (final CpgConnection connection : group.connections) {
-            if (connection.isMailbox
-                    && connection.receives()
-                    && (to == MailboxMessages.ALL || to == connection.incarnation)) {
+            if (connection.isMailbox && connection.receives() && to == connection.incarnation) {
                 connection.session.event(event.segment(), 0, event.length(), data, offset, length);
+                return connection;
             }
         }
+        return null;
     }
 }

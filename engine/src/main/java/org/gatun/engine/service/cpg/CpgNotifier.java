@@ -1,5 +1,6 @@
 package org.gatun.engine.service.cpg;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -9,6 +10,7 @@ import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.MailboxMessages;
 import org.gatun.ipc.message.ResponseHeader;
 import org.slf4j.Logger;
 
@@ -95,9 +97,20 @@ final class CpgNotifier {
         sendToMailbox(mailbox, mailbox.group.processes, CpgMessages.CONFIGURATION_JOINED, CpgMessages.REASON_JOIN);
     }
 
-    /** A mailbox keeps its own list of the members, so it gets all changes, and only those. */
+    /**
+     * A mailbox keeps its own list of the members, so it gets only changes. Clients do not see each other, or a restart of n
+     * of them would cost n * n events.
+     */
     private void sendToMailbox(
-            final CpgConnection mailbox, final List<CpgGroupMember> changed, final int countField, final int reason) {
+            final CpgConnection mailbox, final List<CpgGroupMember> all, final int countField, final int reason) {
+        final List<CpgGroupMember> changed = new ArrayList<>();
+        for (final CpgGroupMember member : all) {
+            final boolean isServer = MailboxMessages.isMailbox(member.pid(), member.incarnation())
+                    && MailboxMessages.isServer(member.incarnation());
+            if (isServer || mailbox.isServerMailbox() || member.incarnation() == mailbox.incarnation) {
+                changed.add(member);
+            }
+        }
         for (int from = 0; from < changed.size(); from += LIST_MAX) {
             final List<CpgGroupMember> part = changed.subList(from, Math.min(from + LIST_MAX, changed.size()));
             putChange(mailbox.group, List.of(), part, countField, reason);

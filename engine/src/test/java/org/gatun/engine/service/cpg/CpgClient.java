@@ -21,6 +21,7 @@ final class CpgClient {
     private final int pid;
     private final TestSession session;
     private boolean hasIncarnation;
+    private boolean isServer = true;
 
     CpgClient(final TestNode node, final int pid) {
         this.node = node;
@@ -53,16 +54,28 @@ final class CpgClient {
         return error(call(request));
     }
 
-    /** Joins with a secret that is derived from the pid, and returns the incarnation. */
+    long joinAsClientMailbox(final String group) {
+        isServer = false;
+        return joinAsMailbox(group);
+    }
+
+    /** Joins, by default as a server, with a secret that is derived from the pid, and returns the incarnation. */
     long joinAsMailbox(final String group) {
         final MemorySegment request = allocate(MailboxMessages.JOIN_LENGTH);
         CpgMessages.putJoin(request, 0, bytes(group), pid, 0);
         RequestHeader.put(request, 0, CpgMessages.JOIN, MailboxMessages.JOIN_LENGTH);
         Marshal.putInt(request, MailboxMessages.JOIN_SECRET, pid);
+        for (int i = 1; MailboxMessages.isServer(incarnationIn(request)) != isServer; i++) {
+            Marshal.putInt(request, MailboxMessages.JOIN_SECRET + Integer.BYTES, i);
+        }
         hasIncarnation = true;
         if (error(call(request)) != CsError.OK) {
             throw new AssertionError("the join was refused");
         }
+        return incarnationIn(request);
+    }
+
+    private static long incarnationIn(final MemorySegment request) {
         return MailboxMessages.incarnation(
                 request.asSlice(MailboxMessages.JOIN_SECRET).toArray(ValueLayout.JAVA_BYTE));
     }

@@ -98,4 +98,30 @@ final class MailboxVisibilityTest {
                         .filter(event -> event.startsWith("g "))
                         .toList());
     }
+
+    @Test
+    void shouldNotifyAClientOnlyOfServers() {
+        install(1, 2);
+        final CpgClient server = new CpgClient(one, 100);
+        final long serverId = server.joinAsMailbox("g");
+        final CpgClient client = new CpgClient(two, 200);
+        client.joinAsClientMailbox("g");
+        ring.run();
+        assertTrue(client.events().toString().contains("#" + serverId + "/"));
+        server.events();
+
+        for (int i = 0; i < MAILBOXES; i++) {
+            final CpgClient other = new CpgClient(two, 300 + i);
+            other.joinAsClientMailbox("g");
+            ring.run();
+            assertEquals(2, other.events().size());
+            other.session().exit();
+            other.disconnect();
+            two.doWork(0);
+            ring.run();
+        }
+
+        assertEquals(List.of(), client.events());
+        assertEquals(3 * MAILBOXES, server.events().size(), "a join, a leave and an exit of each");
+    }
 }
