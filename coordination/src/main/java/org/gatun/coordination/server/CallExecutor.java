@@ -38,13 +38,15 @@ final class CallExecutor {
     private final StoreMachine machine;
     private final Replica replica;
     /** The queries for the next linearizable read, which they all share, in order. Guarded by itself. */
-    private final Map<CompletableFuture<Reply>, Call> queries = new LinkedHashMap<>();
+    private final Map<CompletableFuture<Reply>, QueryScheduler.Query> queries = new LinkedHashMap<>();
     /** The commands that are not submitted yet, in order. Guarded by itself. */
     private final SequencedMap<CompletableFuture<Reply>, Call> backlog = new LinkedHashMap<>();
 
     private final AtomicInteger commandsInFlight = new AtomicInteger();
     private final AtomicLong bytesInFlight = new AtomicLong();
     private final Thread reader;
+    /** Has the queries evaluated that a change has made due, or that a time slice has left. */
+    private final Thread evaluator;
 
     /** Whether a read is due even without a query. It notifies the other replicas of a commit before their next tick. */
     private volatile boolean isReadDue;
@@ -54,19 +56,19 @@ final class CallExecutor {
     CallExecutor(final StoreMachine machine, final Replica replica, final Consumer<Throwable> onFailure) {
         this.machine = machine;
         this.replica = replica;
-        reader = Thread.ofPlatform()
-                .name("gatun-store-reader")
-                .daemon()
-                .uncaughtExceptionHandler((thread, failure) -> onFailure.accept(failure))
-                .start(this::readUntilClosed);
+        final Thread.Builder threads =
+                Thread.ofPlatform().daemon().uncaughtExceptionHandler((thread, failure) -> onFailure.accept(failure));
+        reader = threads.name("gatun-store-reader").start(this::readUntilClosed);
+        evaluator = threads.name("gatun-store-queries").start(this::evaluateUntilClosed);
     }
 
-    /** Executes a call without blocking. */
-    void execute(final Call call, final CompletableFuture<Reply> future) {
+    /** Executes a call without blocking. A query waits in the given queue for its turn. */
+    void execute(final Call call, final CompletableFuture<Reply> future, final QueryScheduler.ClientQueue queue) {
         final Kind kind = call.request().kind();
         if (kind == Kind.READ || kind == Kind.WAIT) {
+            final QueryScheduler.Query query = machine.queries.create(call, future, queue);
             synchronized (queries) {
-                queries.put(future, call);
+                queries.put(future, query);
             }
             LockSupport.unpark(reader);
             return;
@@ -144,7 +146,7 @@ final class CallExecutor {
 
     private void readUntilClosed() {
         while (!Thread.currentThread().isInterrupted()) {
-            final Map<CompletableFuture<Reply>, Call> batch;
+            final Map<CompletableFuture<Reply>, QueryScheduler.Query> batch;
             synchronized (queries) {
                 batch = new LinkedHashMap<>(queries);
                 batch.keySet().forEach(queries::remove);
@@ -159,7 +161,8 @@ final class CallExecutor {
             isReadDue = false;
             try {
                 replica.read(() -> {
-                    batch.forEach((future, call) -> machine.query(call, future));
+                    batch.values().forEach(machine.queries::add);
+                    machine.evaluateQueries();
                     return true;
                 });
             } catch (final GatunException e) {
@@ -171,7 +174,27 @@ final class CallExecutor {
         }
     }
 
+    /** Each slice queues behind the commands that have been committed meanwhile. */
+    private void evaluateUntilClosed() {
+        try {
+            while (true) {
+                machine.queries.awaitDue();
+                replica.readLocal(() -> {
+                    machine.evaluateQueries();
+                    return true;
+                });
+            }
+        } catch (final InterruptedException e) {
+            // The server is closed.
+        } catch (final GatunException e) {
+            if (e.error() != CsError.INTERRUPT && !isStopped()) {
+                throw e;
+            }
+        }
+    }
+
     void close() {
         reader.interrupt();
+        evaluator.interrupt();
     }
 }

@@ -26,6 +26,12 @@ final class ClientConnection implements Channel.Owner {
     /** The most calls that a client may have at a server, each watch included. */
     static final int MAX_CALLS = 65_536;
 
+    /** With so many responses waiting for credit, no further query of the client is evaluated. */
+    private static final int MAX_RESPONSES = 16;
+
+    final QueryScheduler.ClientQueue queue = new QueryScheduler.ClientQueue();
+
+    private final QueryScheduler queries;
     private final Channel channel;
     private final Map<Long, CompletableFuture<Reply>> calls = new HashMap<>();
     /** The numbers of the calls that only wait for the replicas. */
@@ -33,7 +39,10 @@ final class ClientConnection implements Channel.Owner {
     /** They share their entries with the state, and are encoded only when they are sent. */
     private final SequencedMap<Long, Response> responses = new LinkedHashMap<>();
 
-    ClientConnection(final Mailbox mailbox, final Scheduler scheduler, final Member client, final long id) {
+    private boolean isPaused;
+
+    ClientConnection(final Mailbox mailbox, final Scheduler scheduler, final QueryScheduler queries, final Member client, final long id) {
+        this.queries = queries;
         channel = new Channel(mailbox, scheduler, this, client, id);
     }
 
@@ -67,6 +76,10 @@ final class ClientConnection implements Channel.Owner {
                 responses.putLast(response.number(), response);
             }
             channel.flush();
+            if (!isPaused && responses.size() >= MAX_RESPONSES) {
+                isPaused = true;
+                queries.pause(queue);
+            }
         }
     }
 
@@ -80,6 +93,10 @@ final class ClientConnection implements Channel.Owner {
 
     @Override
     public byte @Nullable [] nextMessage() {
+        if (isPaused && responses.size() <= MAX_RESPONSES / 2) {
+            isPaused = false;
+            queries.resume(queue);
+        }
         return responses.isEmpty()
                 ? null
                 : Wire.encode(responses.pollFirstEntry().getValue(), Response::write);

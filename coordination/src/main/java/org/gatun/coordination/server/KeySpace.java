@@ -5,10 +5,12 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,8 +26,14 @@ final class KeySpace {
     /** A page ends with the entry or the revision that reaches this footprint. */
     private static final long PAGE_BYTES = 256 * 1024;
 
+    private static final Comparator<KeyValue> OLDEST_FIRST =
+            Comparator.comparingLong(KeyValue::revision).thenComparing(KeyValue::key);
+
     private final NavigableMap<String, KeyValue> entries = new TreeMap<>();
     private final Map<String, Set<String>> keysBySession = new HashMap<>();
+
+    /** The requests for each lock, by their common prefix. */
+    private final Map<String, NavigableSet<KeyValue>> queues = new HashMap<>();
 
     /** The changes, for watches. */
     private ChangeHistory changes = new ChangeHistory(0);
@@ -71,6 +79,15 @@ final class KeySpace {
         return keysBySession.getOrDefault(session, Set.of());
     }
 
+    /** Returns the requests for a lock, the oldest first. The caller must not modify them. */
+    NavigableSet<KeyValue> queue(final String prefix) {
+        return queues.getOrDefault(prefix, new TreeSet<>(OLDEST_FIRST));
+    }
+
+    private static boolean isLockRequest(final KeyValue entry) {
+        return !entry.isDeleted() && !entry.session().isEmpty() && ReservedKeys.isReserved(entry.key());
+    }
+
     /** Returns a view of the entries with a prefix, which must end with an ASCII character. */
     Collection<KeyValue> withPrefix(final String prefix) {
         final int last = prefix.length() - 1;
@@ -108,6 +125,13 @@ final class KeySpace {
                     .computeIfAbsent(entry.session(), session -> new TreeSet<>())
                     .add(key);
         }
+        if (former != null && isLockRequest(former)) {
+            queues.computeIfPresent(
+                    ReservedKeys.queueOf(key), (prefix, queue) -> queue.remove(former) && queue.isEmpty() ? null : queue);
+        }
+        if (isLockRequest(entry)) {
+            queues.computeIfAbsent(ReservedKeys.queueOf(key), prefix -> new TreeSet<>(OLDEST_FIRST)).add(entry);
+        }
         return former;
     }
 
@@ -123,7 +147,7 @@ final class KeySpace {
             return replaced.unavailable(revision);
         }
         final NavigableMap<String, KeyValue> past = new TreeMap<>();
-        for (final List<KeyValue> formers : replaced.after(revision)) {
+        for (final List<KeyValue> formers : replaced.after(revision, prefix)) {
             for (final KeyValue former : formers) {
                 if (matches(prefix, former.key())) {
                     past.putIfAbsent(former.key(), former);
@@ -161,7 +185,7 @@ final class KeySpace {
         }
         final List<KeyValue> page = new ArrayList<>();
         long bytes = 0;
-        for (final List<KeyValue> changed : changes.after(revision)) {
+        for (final List<KeyValue> changed : changes.after(revision, prefix)) {
             if (bytes >= PAGE_BYTES) {
                 return Reply.partial(page.getLast().revision(), page);
             }

@@ -47,6 +47,9 @@ public final class ServerAgent implements Mailbox.Listener {
     /** How often the ring's timeouts are read, which a reload can change. */
     private static final long TIMEOUTS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Each expiry may delete thousands of keys, and other commands must run in between. */
+    private static final int MAX_EXPIRIES_IN_FLIGHT = 8;
+
     private static final int KEEPALIVES_PER_STALL_BOUND = 4;
     private static final long FULL_WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(10);
 
@@ -74,6 +77,7 @@ public final class ServerAgent implements Mailbox.Listener {
     /** The keys of this server's own commands that have no result yet. */
     private final Set<String> submitted = ConcurrentHashMap.newKeySet();
 
+    private final QueryScheduler.ClientQueue ownQueue = new QueryScheduler.ClientQueue();
     private final AtomicBoolean hasWarnedFull = new AtomicBoolean();
 
     private volatile @Nullable Mailbox mailbox;
@@ -175,7 +179,7 @@ public final class ServerAgent implements Mailbox.Listener {
             when connection != null && frame.channel() == connection.id() -> onFrame(from, connection, frame);
             case Message.Frame frame -> {
                 disconnect(from);
-                final ClientConnection opened = new ClientConnection(mailbox(), scheduler, from, frame.channel());
+                final ClientConnection opened = new ClientConnection(mailbox(), scheduler, machine.queries, from, frame.channel());
                 connections.put(from, opened);
                 onFrame(from, opened, frame);
             }
@@ -207,7 +211,7 @@ public final class ServerAgent implements Mailbox.Listener {
                                             .encode());
                 }
             });
-            executor.execute(Call.ofServer(Position.UNKNOWN, Request.PING), read);
+            executor.execute(Call.ofServer(Position.UNKNOWN, Request.PING), read, ownQueue);
         }
     }
 
@@ -245,9 +249,9 @@ public final class ServerAgent implements Mailbox.Listener {
         } else if (request.kind() == Kind.ADMIN) {
             admin.execute(call, future);
         } else if (request.op() == Op.OPEN || request.op() == Op.RENEW) {
-            executor.execute(call.with(request.withArgument(leaseMs)), future);
+            executor.execute(call.with(request.withArgument(leaseMs)), future, connection.queue);
         } else {
-            executor.execute(call, future);
+            executor.execute(call, future, connection.queue);
         }
     }
 
@@ -275,8 +279,17 @@ public final class ServerAgent implements Mailbox.Listener {
         executor.submitBacklog();
         final ReplicaStatus status = replica.status();
         if (status.phase() == Phase.READY) {
-            machine.leases.forEach(this::expireIfDue);
+            expireDueSessions();
             publishQuota(status.voters());
+        }
+    }
+
+    private void expireDueSessions() {
+        for (final Map.Entry<String, Lease> lease : machine.leases.entrySet()) {
+            if (submitted.size() >= MAX_EXPIRIES_IN_FLIGHT) {
+                return;
+            }
+            expireIfDue(lease.getKey(), lease.getValue());
         }
     }
 
@@ -290,7 +303,7 @@ public final class ServerAgent implements Mailbox.Listener {
                             ? "grants locks again, because the leases from before its recovery have expired"
                             : "removed the session " + ReservedKeys.idOf(session) + ", which was "
                                     + (lease.isRevoked()
-                                            ? "revoked"
+                                            ? "revoked or released"
                                             : "not renewed for " + lease.durationMs() + " ms"));
         }
     }
@@ -310,11 +323,14 @@ public final class ServerAgent implements Mailbox.Listener {
             final CompletableFuture<Reply> future = new CompletableFuture<>();
             future.thenAccept(reply -> {
                 submitted.remove(request.key());
+                if (request.op() == Op.EXPIRE && reply.isSuccess() && submitted.isEmpty()) {
+                    scheduler.runAfter(0, this::expireDueSessions);
+                }
                 if (reply.number() != 0) {
                     StoreLog.log(level, name, effect);
                 }
             });
-            executor.execute(Call.ofServer(Position.UNKNOWN, request), future);
+            executor.execute(Call.ofServer(Position.UNKNOWN, request), future, ownQueue);
         }
     }
 

@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.gatun.StateMachine;
 import org.gatun.coordination.wire.BackupFormat;
 import org.gatun.coordination.wire.Call;
@@ -48,6 +50,9 @@ final class StoreMachine implements StateMachine {
     /** The end of a session is one revision, which must fit into the history and into the heap of a watcher. */
     private static final int MAX_KEYS_PER_SESSION = 10_000;
 
+    /** How long queries may delay the next command, apart from the last one that begins. */
+    private static final long TIME_SLICE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
     private static final Reply NO_SESSION = Reply.failure(Status.SESSION_ENDED, "the store has removed the session");
     private static final Reply UNCHANGED = Reply.of(0, List.of());
 
@@ -56,7 +61,7 @@ final class StoreMachine implements StateMachine {
     /** The quota that each voter's server has set, of which the smallest applies. Any thread may read them. */
     final Map<Integer, Long> quotas = new ConcurrentHashMap<>();
 
-    private final WaitingQueries waiting = new WaitingQueries();
+    final QueryScheduler queries = new QueryScheduler();
 
     private volatile Position position = Position.UNKNOWN;
     /** The index at which the store was first created, or 0 before that. */
@@ -90,8 +95,8 @@ final class StoreMachine implements StateMachine {
     public void onRecovery(final long index) {
         final long longestMs = longestLeaseMs();
         position = new Position(index, index);
-        waiting.all().keySet().forEach(reply -> reply.complete(Reply.OTHER_STATE));
-        endSessions(ReservedKeys.SESSIONS);
+        queries.wakeAll(keys.revision());
+        write(keys.withPrefix(ReservedKeys.SESSIONS).stream().map(session -> deletionOf(session.key())).toList());
         if (createdIndex == 0) {
             createdIndex = index;
         } else {
@@ -151,10 +156,19 @@ final class StoreMachine implements StateMachine {
         return new Request(Op.DELETE, key, Request.ANY);
     }
 
+    /** Deletes as many sessions as fit into one revision. The leases of the others end, so that the servers expire them. */
     private Reply endSessions(final String prefix) {
-        return write(keys.withPrefix(prefix).stream()
-                .map(session -> deletionOf(session.key()))
-                .toList());
+        final List<Request> deletions = new ArrayList<>();
+        int changes = 0;
+        for (final KeyValue session : keys.withPrefix(prefix)) {
+            if (changes < MAX_KEYS_PER_SESSION) {
+                deletions.add(deletionOf(session.key()));
+                changes += 1 + keys.ownedBy(session.key()).size();
+            } else {
+                leases.put(session.key(), new Lease(0, position.index(), true));
+            }
+        }
+        return write(deletions);
     }
 
     /** Applies writes of distinct keys, all or none. */
@@ -207,7 +221,7 @@ final class StoreMachine implements StateMachine {
                 leases.remove(change.key());
             }
         }
-        wake(waiting.affectedBy(changes), before);
+        queries.wake(changes, before);
         return Reply.of(position.index(), List.of());
     }
 
@@ -215,16 +229,11 @@ final class StoreMachine implements StateMachine {
         return quotas.isEmpty() ? DEFAULT_QUOTA_BYTES : Collections.min(quotas.values());
     }
 
-    /** Returns the next older key in a queue, if there is one. Its keys are equal up to their last NUL. */
+    /** Returns the next older request for a lock, or else the barrier, if there is either. */
     private List<KeyValue> predecessorOf(final String key) {
-        final long revision = keys.revisionOf(key);
-        KeyValue found = keys.get(ReservedKeys.BARRIER);
-        for (final KeyValue entry : keys.withPrefix(ReservedKeys.queueOf(key))) {
-            if (entry.revision() < revision && (found == null || entry.revision() > found.revision())) {
-                found = entry;
-            }
-        }
-        return found == null ? List.of() : List.of(found);
+        final KeyValue request = keys.get(key);
+        final KeyValue older = request == null ? null : keys.queue(ReservedKeys.queueOf(key)).lower(request);
+        return Stream.ofNullable(older == null ? keys.get(ReservedKeys.BARRIER) : older).toList();
     }
 
     private Reply add(final Request request) {
@@ -239,19 +248,24 @@ final class StoreMachine implements StateMachine {
         }
     }
 
-    /** Completes the future of a query, now or at the change that it waits for. */
-    void query(final Call call, final CompletableFuture<Reply> future) {
-        final Reply reply = call.seen().conflictsWith(position) ? Reply.OTHER_STATE : evaluate(call.request());
-        if (reply == null) {
-            waiting.add(call, future);
-        } else {
-            future.complete(reply);
+    /** Evaluates due queries for one time slice. Each gets its reply, or waits for a change. */
+    void evaluateQueries() {
+        final long startNs = System.nanoTime();
+        for (QueryScheduler.Query query = queries.poll(); query != null; query = queries.poll()) {
+            final Call call = query.call;
+            final Reply reply = call.seen().conflictsWith(position) ? Reply.OTHER_STATE : evaluate(call.request());
+            if (reply == null) {
+                // It must fail in any other state, even if its client has seen none.
+                query.call = new Call(call.client(), call.number(), call.firstPending(), position, call.request());
+                queries.await(query);
+            } else {
+                query.reply.complete(reply);
+            }
+            if (System.nanoTime() - startNs >= TIME_SLICE_NS) {
+                queries.signal();
+                return;
+            }
         }
-    }
-
-    /** Evaluates waiting queries again, given a revision up to which nothing has affected them. */
-    private void wake(final Map<CompletableFuture<Reply>, Call> queries, final long revision) {
-        queries.forEach((future, call) -> query(call.with(call.request().withArgument(revision)), future));
     }
 
     private @Nullable Reply evaluate(final Request request) {
@@ -276,8 +290,7 @@ final class StoreMachine implements StateMachine {
             case HOLDER ->
                 Reply.of(
                         keys.revision(),
-                        keys.withPrefix(key).stream()
-                                .min(Comparator.comparingLong(KeyValue::revision))
+                        keys.queue(key).stream().findFirst()
                                 .filter(first -> predecessorOf(first.key()).isEmpty())
                                 .stream()
                                 .toList());
@@ -341,7 +354,7 @@ final class StoreMachine implements StateMachine {
             case BackupFormat.MAGIC -> restoreBackup(data);
             default -> throw new IOException("not a snapshot or a backup of a store of this release");
         }
-        wake(waiting.all(), before);
+        queries.wakeAll(before);
     }
 
     private void restoreSnapshot(final DataInputStream in) throws IOException {

@@ -161,7 +161,9 @@ final class FrozenMessagesTest {
         machine.restore(new ByteArrayInputStream(frozen("snapshot").array()));
         assertEquals(FROZEN.get("snapshot"), snapshotOf(machine));
         final CompletableFuture<Reply> page = new CompletableFuture<>();
-        machine.query(Call.ofServer(SEEN, new Request(Op.LIST, "", Request.ANY)), page);
+        final Call list = Call.ofServer(SEEN, new Request(Op.LIST, "", Request.ANY));
+        machine.queries.add(machine.queries.create(list, page, new QueryScheduler.ClientQueue()));
+        machine.evaluateQueries();
         final List<KeyValue> entries = page.resultNow().entries();
         assertEquals("[both@1011, owned@1001, sum@1004]", entries.toString());
         assertEquals(

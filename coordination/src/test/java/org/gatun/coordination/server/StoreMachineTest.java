@@ -9,10 +9,12 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.gatun.coordination.wire.Call;
 import org.gatun.coordination.wire.KeyValue;
 import org.gatun.coordination.wire.Reply;
@@ -29,6 +31,7 @@ class StoreMachineTest {
     private static final byte[] LARGE = new byte[1024 * 1024];
 
     private final StoreMachine machine = new StoreMachine();
+    private final QueryScheduler.ClientQueue queue = new QueryScheduler.ClientQueue();
     private long index = 100;
 
     StoreMachineTest() {
@@ -54,8 +57,22 @@ class StoreMachineTest {
 
     private CompletableFuture<Reply> query(final Op op, final String key, final long argument, final String after) {
         final CompletableFuture<Reply> reply = new CompletableFuture<>();
-        machine.query(callOf(new Request(op, key, argument, after, Wire.EMPTY)), reply);
+        add(new Request(op, key, argument, after, Wire.EMPTY), reply, queue);
+        machine.evaluateQueries();
         return reply;
+    }
+
+    private CompletableFuture<Reply> add(
+            final Request request, final CompletableFuture<Reply> reply, final QueryScheduler.ClientQueue to) {
+        machine.queries.add(machine.queries.create(callOf(request), reply, to));
+        return reply;
+    }
+
+    private Reply evaluated(final CompletableFuture<Reply> reply) {
+        for (int slices = 0; slices < 100_000 && !reply.isDone(); slices++) {
+            machine.evaluateQueries();
+        }
+        return reply.resultNow();
     }
 
     private static Request enqueue(final String key) {
@@ -84,9 +101,10 @@ class StoreMachineTest {
                 apply(callOf(enqueue(LOCK + "a"))).entries().getFirst().key());
         final CompletableFuture<Reply> turn = query(Op.AWAIT, ReservedKeys.BARRIER, 0, LOCK + "a");
         apply(Op.EXPIRE, ReservedKeys.BARRIER, barrier.index() - 1);
+        machine.evaluateQueries();
         assertFalse(turn.isDone());
         apply(Op.EXPIRE, ReservedKeys.BARRIER, barrier.index());
-        assertEquals(Reply.of(index, List.of()), turn.resultNow());
+        assertEquals(Reply.of(index, List.of()), evaluated(turn));
     }
 
     @Test
@@ -139,25 +157,106 @@ class StoreMachineTest {
                 Status.REVISION_UNAVAILABLE,
                 query(Op.WATCH, "", start, "").resultNow().status());
         assertEquals(1, query(Op.WATCH, "", index - 5, "").resultNow().entries().size());
+        machine.evaluateQueries();
         assertFalse(idle.isDone());
         assertEquals(
-                put("idle/1", Wire.EMPTY), idle.resultNow().entries().getFirst().revision());
+                put("idle/1", Wire.EMPTY), evaluated(idle).entries().getFirst().revision());
     }
 
     @Test
     void shouldEvaluateOnlyTheWatchesThatAChangeMatches() {
-        final WaitingQueries waiting = new WaitingQueries();
-        for (final String prefix : List.of("", "a", "a/", "a/1", "a/10", "a/2", "b")) {
-            waiting.add(callOf(new Request(Op.WATCH, prefix, 0)), new CompletableFuture<>());
-        }
+        final List<String> prefixes = List.of("", "a", "a.", "a/", "a/0", "a/1", "a/10", "a/2", "b");
+        prefixes.forEach(prefix -> query(Op.WATCH, prefix, index, ""));
+
+        put("a/1", Wire.EMPTY);
+
         assertEquals(
                 List.of("", "a", "a/", "a/1"),
-                waiting.affectedBy(List.of(KeyValue.deletion("a/1", 1, ""))).values().stream()
-                        .map(call -> call.request().key())
+                Stream.generate(machine.queries::poll)
+                        .takeWhile(Objects::nonNull)
+                        .map(query -> query.call.request().key())
                         .sorted()
                         .toList());
-        waiting.all().keySet().forEach(reply -> reply.cancel(false));
-        assertEquals(Map.of(), waiting.all());
+    }
+
+    @Test
+    void shouldLetClientsTakeTurnsAndSkipOneThatDoesNotRead() {
+        final Request get = new Request(Op.GET, "a", 0);
+        final List<CompletableFuture<Reply>> many =
+                Stream.generate(() -> add(get, new CompletableFuture<>(), queue)).limit(100).toList();
+        final CompletableFuture<Reply> other = add(get, new CompletableFuture<>(), new QueryScheduler.ClientQueue());
+        assertEquals(many.getFirst(), machine.queries.poll().reply);
+        assertEquals(other, machine.queries.poll().reply);
+
+        machine.queries.pause(queue);
+        assertNull(machine.queries.poll());
+        many.get(1).cancel(false);
+        machine.queries.resume(queue);
+        assertEquals(many.get(2), machine.queries.poll().reply);
+    }
+
+    @Test
+    void shouldEndATimeSliceWhileQueriesAreLeft() {
+        for (int i = 0; i < 1000; i++) {
+            put("k" + i, Wire.EMPTY);
+        }
+        final Request list = Request.page("", Request.ANY, "");
+        final List<CompletableFuture<Reply>> pages =
+                Stream.generate(() -> add(list, new CompletableFuture<>(), queue)).limit(2000).toList();
+
+        machine.evaluateQueries();
+
+        assertTrue(pages.getFirst().isDone());
+        assertFalse(pages.getLast().isDone());
+    }
+
+    @Test
+    void shouldReportTheChangeOfAWatchBeforeALaterPing() {
+        final CompletableFuture<Reply> watch = query(Op.WATCH, "a", index, "");
+        add(Request.PING, new CompletableFuture<>(), queue);
+        put("a", Wire.EMPTY);
+        assertEquals(watch, machine.queries.poll().reply);
+    }
+
+    @Test
+    void shouldFindTheChangesOfRareAndFrequentPrefixesInALongHistory() {
+        final Random random = new Random(2);
+        final TreeMap<Long, String> log = new TreeMap<>();
+        for (int i = 0; i < 3000; i++) {
+            final String key = (i % 100 == 0 ? "rare/" : "frequent/") + random.nextInt(20);
+            log.put(put(key, Wire.EMPTY), key);
+        }
+        for (final String prefix : List.of("rare/", "rare/1", "frequent/7", "frequent/1", "quiet/")) {
+            for (final long after : List.of(log.firstKey(), index - 1500, index - 100)) {
+                assertEquals(
+                        log.tailMap(after, false).entrySet().stream()
+                                .filter(change -> change.getValue().startsWith(prefix))
+                                .limit(1000)
+                                .map(Map.Entry::getKey)
+                                .toList(),
+                        query(Op.CHANGES, prefix, after, "").resultNow().entries().stream()
+                                .limit(1000)
+                                .map(KeyValue::revision)
+                                .toList());
+            }
+        }
+    }
+
+    @Test
+    void shouldSpreadTheExitOfAClientWithManyKeysOverRevisions() {
+        final List<String> sessions = List.of(SESSION + "0", SESSION + "1", SESSION + "2");
+        for (final String session : sessions) {
+            apply(Op.OPEN, session, 60_000);
+            for (int i = 0; i < 6000; i++) {
+                apply(callOf(new Request(Op.PUT, session.substring(1) + "/" + i, 0, session, Wire.EMPTY)));
+            }
+        }
+
+        apply(Op.EXIT, ReservedKeys.sessionsOf(1), 0);
+
+        assertEquals(Set.of(sessions.getLast()), machine.leases.keySet());
+        assertEquals(0, machine.leases.get(sessions.getLast()).durationMs());
+        assertEquals(Status.SESSION_ENDED, apply(Op.RENEW, sessions.getLast(), 1000).status());
     }
 
     @Test
