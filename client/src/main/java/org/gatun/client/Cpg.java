@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import org.gatun.client.MessageReader.MalformedException;
 import org.gatun.ipc.CsErrorMapper;
 import org.gatun.ipc.api.ClientEndpoint;
@@ -31,6 +32,8 @@ public final class Cpg extends ServiceClient {
      */
     private static final int LEAVE_RETRY_MS = 1;
 
+    private static final long FULL_HEAP_RETRY_NS = 10_000_000L;
+
     private static final int REQUEST_CAPACITY = 256;
     /** The highest flow control level that rejects multicasts. At this level, other requests wait in their queue. */
     private static final int MULTICAST_FLOW_CONTROL = 2;
@@ -40,6 +43,7 @@ public final class Cpg extends ServiceClient {
     private final int pid;
     private byte @Nullable [] group;
     private boolean hasDatagrams;
+    private volatile boolean isMailbox;
 
     private Cpg(final ClientEndpoint endpoint, final CpgListener listener, final int flags) throws CsException {
         super(endpoint, "cpg", REQUEST_CAPACITY, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
@@ -111,6 +115,7 @@ public final class Cpg extends ServiceClient {
     /**
      * Joins as a mailbox, for the implementation of {@link org.gatun.spi.Mailbox}. Configuration changes then list no current
      * members, and the first ones report them as joined. Messages wait in the connection's queue while the ring is busy.
+     * An event whose listener throws {@link OutOfMemoryError} is dispatched again.
      *
      * @param secret 16 random bytes, which determine the member's incarnation and pid
      * @return NOT_SUPPORTED if the engine is C corosync, or a result of {@link #join(byte[])}
@@ -127,6 +132,7 @@ public final class Cpg extends ServiceClient {
         final CsError error = call(CpgMessages.JOIN, MailboxMessages.JOIN_LENGTH);
         if (error == CsError.OK) {
             group = name;
+            isMailbox = true;
             client.setFlowControlMax(1);
         }
         return error;
@@ -364,7 +370,18 @@ public final class Cpg extends ServiceClient {
 
     @Override
     void onEvent(final int id, final MessageReader event) throws MalformedException {
-        events.handle(id, event);
+        while (true) {
+            try {
+                events.handle(id, event);
+                return;
+            } catch (final OutOfMemoryError e) {
+                // A mailbox cannot ask for its members again, so it must miss no event.
+                if (!isMailbox || !client.isConnected()) {
+                    throw e;
+                }
+                LockSupport.parkNanos(FULL_HEAP_RETRY_NS);
+            }
+        }
     }
 
     /**

@@ -70,7 +70,14 @@ final class EventLoop {
     private void run() {
         driver.set(Thread.currentThread());
         try {
-            dispatchUntil(System.nanoTime() + FOREVER_NS, () -> false);
+            while (!isClosed) {
+                try {
+                    dispatchUntil(System.nanoTime() + FOREVER_NS, () -> false);
+                } catch (final OutOfMemoryError e) {
+                    // It was not thrown while an event was dispatched, so none is lost.
+                    awaitHeap();
+                }
+            }
         } finally {
             if (!isClosed) {
                 // Without this thread, no listener would ever be called again.
@@ -78,6 +85,11 @@ final class EventLoop {
             }
             release();
         }
+    }
+
+    /** Gives the application time to free some of its heap. */
+    static void awaitHeap() {
+        LockSupport.parkNanos(RECHECK_INTERVAL_MS * 1_000_000L);
     }
 
     /** Returns whether reconnecting to the engine depends on the calling thread. */

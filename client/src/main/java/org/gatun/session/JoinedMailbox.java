@@ -195,6 +195,11 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
 
     @Override
     void onListenerFailure(final Throwable failure) {
+        if (failure instanceof OutOfMemoryError) {
+            // It has lost no event; see Cpg.joinAsMailbox.
+            EventLoop.awaitHeap();
+            return;
+        }
         try {
             listener.onFailure(failure);
         } finally {

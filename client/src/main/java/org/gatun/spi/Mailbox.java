@@ -30,7 +30,10 @@ public interface Mailbox extends AutoCloseable {
         Mailbox openMailbox(String group, Role role, Listener listener);
     }
 
-    /** Receives the events of a mailbox. All but {@link #onClose} run on its event thread, and must not block. */
+    /**
+     * Receives the events of a mailbox. All but {@link #onClose} run on its event thread, and must not block. A call that throws
+     * {@link OutOfMemoryError} may be repeated.
+     */
     interface Listener {
         /** Called once, before any other method. */
         void onOpen(Mailbox mailbox);
@@ -55,7 +58,7 @@ public interface Mailbox extends AutoCloseable {
          */
         default void onExit(final long incarnation) {}
 
-        /** Called if another method has thrown, before the mailbox ends. */
+        /** Called if another method has thrown anything else, before the mailbox ends. */
         default void onFailure(final Throwable failure) {}
 
         /**

@@ -23,6 +23,8 @@ public final class Candidacy implements AutoCloseable {
 
     private volatile @Nullable LockGrant grant;
     private volatile @Nullable Thread jobThread;
+    /** The last failure in the log. Confined to the campaigner. */
+    private String logged = "";
 
     Candidacy(final StoreClient client, final LeaderElection election, final LeaderElection.Job job) {
         this.client = client;
@@ -43,25 +45,35 @@ public final class Candidacy implements AutoCloseable {
     }
 
     private void campaign(final LeaderElection election, final LeaderElection.Job job) throws InterruptedException {
-        String logged = "";
         while (true) {
             try {
-                election.run(job);
-                logged = "";
-            } catch (final ExecutionException | GatunException e) {
-                if (e instanceof final GatunException fatal
-                        && (client.isClosed() || fatal.error() == CsError.BAD_HANDLE)) {
-                    throw fatal;
-                }
-                if (!logged.equals(e.toString())) {
-                    logged = e.toString();
-                    StoreLog.LOGGER.log(
-                            Level.WARNING,
-                            "store " + client.name + ": an election or its job has failed, and will be repeated",
-                            e);
-                }
+                runOnce(election, job);
+            } catch (final OutOfMemoryError e) {
+                // The heap may have space again at the next attempt.
             }
-            Thread.sleep(RETRY_INTERVAL);
+            try {
+                Thread.sleep(RETRY_INTERVAL);
+            } catch (final OutOfMemoryError e) {
+                // The next attempt only comes earlier.
+            }
+        }
+    }
+
+    private void runOnce(final LeaderElection election, final LeaderElection.Job job) throws InterruptedException {
+        try {
+            election.run(job);
+            logged = "";
+        } catch (final ExecutionException | GatunException e) {
+            if (e instanceof final GatunException fatal && (client.isClosed() || fatal.error() == CsError.BAD_HANDLE)) {
+                throw fatal;
+            }
+            if (!logged.equals(e.toString())) {
+                logged = e.toString();
+                StoreLog.LOGGER.log(
+                        Level.WARNING,
+                        "store " + client.name + ": an election or its job has failed, and will be repeated",
+                        e);
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.gatun.Member;
 import org.gatun.coordination.client.ClientSession;
+import org.gatun.coordination.client.LockRequest;
 import org.gatun.coordination.client.PendingCalls;
 import org.gatun.coordination.client.StoreClient;
 import org.gatun.coordination.wire.Reply;
@@ -70,23 +71,21 @@ public final class DistributedLock {
 
     private Optional<LockGrant> tryAcquire(final ClientSession session, final long startNs, final long timeoutNs)
             throws InterruptedException {
-        final String key = ReservedKeys.request(prefix, session.key, store.client.sequence.incrementAndGet());
-        final PendingCalls.Pending enqueue =
-                store.client.call(new Request(Op.ENQUEUE, key, 0, session.key, Wire.EMPTY));
+        final LockRequest request = new LockRequest(session, prefix);
         long token = 0;
         try {
-            Reply place = await(session, enqueue, startNs, Math.max(timeoutNs, MIN_CALL_TIMEOUT_NS));
+            Reply place = await(session, request.enqueue(), startNs, Math.max(timeoutNs, MIN_CALL_TIMEOUT_NS));
             token = place.number();
             while (!place.entries().isEmpty()) {
                 final String previous = place.entries().getFirst().key();
-                place = await(session, store.client.call(Request.await(previous, key)), startNs, timeoutNs);
+                place = await(session, store.client.call(Request.await(previous, request.key)), startNs, timeoutNs);
             }
             // The replies may be old, so only the lease shows that the request still exists.
             Store.await(session.opened, MIN_CALL_TIMEOUT_NS);
             Store.checkOpen(session);
-            return Optional.of(new LockGrant(store, session, key, token));
+            return Optional.of(new LockGrant(store, session, request, token));
         } catch (final TimeoutException e) {
-            final CompletableFuture<?> removed = store.client.undo(enqueue);
+            final CompletableFuture<?> removed = request.release();
             if (token == 0) {
                 throw store.timedOut();
             }
@@ -94,7 +93,7 @@ public final class DistributedLock {
             StoreClient.awaitQuietly(removed, MIN_CALL_TIMEOUT_NS);
             return Optional.empty();
         } catch (final InterruptedException | RuntimeException | Error e) {
-            final CompletableFuture<?> _ = store.client.undo(enqueue);
+            final CompletableFuture<?> _ = request.release();
             throw e;
         }
     }

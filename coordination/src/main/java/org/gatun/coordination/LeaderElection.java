@@ -45,10 +45,14 @@ public final class LeaderElection {
     /** Waits until this process is the leader. Closing the grant resigns. */
     public LockGrant campaign() throws InterruptedException {
         final LockGrant grant = lock.acquire();
-        StoreLog.log(
-                Level.INFO,
-                client.name,
-                "this process has won " + ReservedKeys.lockOf(grant.key) + ": token=" + grant.fencingToken());
+        try {
+            StoreLog.log(
+                    Level.INFO,
+                    client.name,
+                    "this process has won " + ReservedKeys.lockOf(grant.key) + ": token=" + grant.fencingToken());
+        } catch (final OutOfMemoryError e) {
+            // The caller must get the grant, or nothing would release it.
+        }
         return grant;
     }
 
@@ -104,13 +108,17 @@ public final class LeaderElection {
                 failure.set(e);
             }
         });
-        grant.released.whenComplete((value, loss) -> thread.interrupt());
         boolean isInterrupted = false;
+        boolean isLinked = false;
         int repeats = 0;
-        // The grant must outlive the job, even after an interrupt.
+        // The grant must outlive the job, even after an interrupt or an error.
         while (thread.isAlive()) {
             try {
-                final boolean mustStop = isInterrupted || grant.released.isDone();
+                final boolean mustStop = isInterrupted || grant.isGone();
+                if (!isLinked) {
+                    isLinked = true;
+                    grant.released.whenComplete((value, loss) -> thread.interrupt());
+                }
                 if (!thread.join(INTERRUPT_INTERVAL) && mustStop) {
                     thread.interrupt();
                     if (repeats++ == 0) {
@@ -122,6 +130,8 @@ public final class LeaderElection {
                 isInterrupted = true;
                 grant.isResigning = true;
                 thread.interrupt();
+            } catch (final OutOfMemoryError e) {
+                // The loop also interrupts the job.
             }
         }
         if (isInterrupted) {

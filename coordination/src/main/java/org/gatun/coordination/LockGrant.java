@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.gatun.coordination.client.ClientSession;
+import org.gatun.coordination.client.LockRequest;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.ReservedKeys;
 import org.gatun.coordination.wire.StoreLog;
@@ -26,13 +27,15 @@ public final class LockGrant implements AutoCloseable {
 
     private final Store store;
     private final ClientSession session;
+    private final LockRequest request;
     private final long fencingToken;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    LockGrant(final Store store, final ClientSession session, final String key, final long fencingToken) {
+    LockGrant(final Store store, final ClientSession session, final LockRequest request, final long fencingToken) {
         this.store = store;
         this.session = session;
-        this.key = key;
+        this.request = request;
+        key = request.key;
         this.fencingToken = fencingToken;
         released = session.bind(new CompletableFuture<>());
         released.whenComplete((value, loss) -> {
@@ -60,7 +63,12 @@ public final class LockGrant implements AutoCloseable {
      * provided that {@link System#nanoTime} keeps counting in both. It may not while a host or a virtual machine is suspended.
      */
     public boolean isHeld() {
-        return !isResigning && !released.isDone() && session.isOpen();
+        return !isResigning && !isGone();
+    }
+
+    /** Returns whether the grant is released or lost. This needs no heap, and no other thread. */
+    boolean isGone() {
+        return isClosed.get() || released.isDone() || !session.isOpen();
     }
 
     /**
@@ -78,14 +86,20 @@ public final class LockGrant implements AutoCloseable {
     /**
      * Releases the lock. Waits for the commit for up to five seconds, or the store's timeout if that is shorter; the release
      * continues after that, and after an interrupt. Closing a lost grant does not wait, and lets the lock pass on before the
-     * lease has expired. Idempotent, and never throws.
+     * lease has expired. Idempotent, and throws no exception.
      */
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
-            session.endIfLapsed();
-            final boolean wasHeld = released.complete(true);
-            Store.awaitRelease(store.client.remove(key), wasHeld ? store.timeout : Duration.ZERO);
+            final boolean wasHeld;
+            final CompletableFuture<?> removed;
+            try {
+                session.endIfLapsed();
+                wasHeld = released.complete(true);
+            } finally {
+                removed = request.release();
+            }
+            Store.awaitRelease(removed, wasHeld ? store.timeout : Duration.ZERO);
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -50,6 +51,9 @@ import org.gatun.spi.Mailbox;
  *
  * <p>Calls throw {@link StateLostException} while the store is not created, or a majority of its servers have lost their
  * directories. If it is then recovered, restored or created again, a client that has used it before throws that for good.
+ *
+ * <p>The client survives an {@link OutOfMemoryError}, and continues once the heap has space again. A call that throws that
+ * error may still take effect.
  *
  * <p>The client has its own threads, which no listener can delay. Thread-safe.
  */
@@ -235,7 +239,7 @@ public final class Store implements AutoCloseable {
             } catch (final SessionEndedException e) {
                 // The reply took longer than the lease.
                 session.close();
-            } catch (final RuntimeException e) {
+            } catch (final RuntimeException | Error e) {
                 session.end(Reply.unwrap(e));
                 throw e;
             }
@@ -290,20 +294,29 @@ public final class Store implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> callAsync(final Request request, final Function<Reply, T> decoder) {
-        final CompletableFuture<Reply> call = client.call(request.guardedBy(guard));
+        final CompletableFuture<T> result = new CompletableFuture<>();
+        final CompletableFuture<Reply> call =
+                client.call(request.guardedBy(guard), done -> CALLBACKS.execute(() -> complete(result, done, decoder)));
         if (!timeout.equals(FOREVER)) {
             call.orTimeout(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         }
-        final CompletableFuture<T> result = call.handleAsync(
-                (reply, failure) -> {
-                    if (failure != null) {
-                        throw failure instanceof TimeoutException ? timedOut() : withCallerStack(Reply.unwrap(failure));
-                    }
-                    return decoder.apply(reply);
-                },
-                CALLBACKS);
         result.whenComplete((value, failure) -> call.cancel(false));
         return result;
+    }
+
+    private <T> void complete(
+            final CompletableFuture<T> result, final CompletableFuture<Reply> call, final Function<Reply, T> decoder) {
+        try {
+            if (call.state() == Future.State.SUCCESS) {
+                result.complete(decoder.apply(call.resultNow()));
+            } else if (call.state() == Future.State.FAILED) {
+                final Throwable failure = call.exceptionNow();
+                result.completeExceptionally(
+                        failure instanceof TimeoutException ? timedOut() : withCallerStack(Reply.unwrap(failure)));
+            }
+        } catch (final OutOfMemoryError e) {
+            result.completeExceptionally(e);
+        }
     }
 
     /** Waits for the store's timeout, and cancels the future unless it has completed. */

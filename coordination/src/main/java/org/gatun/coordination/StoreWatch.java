@@ -8,6 +8,7 @@ import java.util.concurrent.TimeoutException;
 import org.gatun.GatunException;
 import org.gatun.coordination.client.PendingCalls;
 import org.gatun.coordination.client.PendingCalls.Pending;
+import org.gatun.coordination.wire.KeyValue;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.Request;
 import org.gatun.coordination.wire.Request.Op;
@@ -69,12 +70,15 @@ public final class StoreWatch implements AutoCloseable {
             } catch (final CancellationException e) {
                 throw closed();
             } catch (final GatunException e) {
-                forgetRequest();
+                forget(call, revision);
                 throw e;
             }
-            revision = reply.number();
-            forgetRequest();
-            return Entry.listOf(reply);
+            final List<Entry> changes = Entry.listOf(reply);
+            synchronized (this) {
+                forget(call, reply.number());
+                revision = reply.number();
+            }
+            return changes;
         }
     }
 
@@ -87,13 +91,31 @@ public final class StoreWatch implements AutoCloseable {
     private synchronized PendingCalls.Pending request() {
         checkOpen();
         if (next == null) {
-            next = store.client.call(new Request(Op.WATCH, prefix, revision));
+            next = store.client.call(new Request(Op.WATCH, prefix, revision), this::onPage);
         }
         return next;
     }
 
-    private synchronized void forgetRequest() {
-        next = null;
+    private void onPage(final PendingCalls.Pending call) {
+        if (call.isCompletedExceptionally()) {
+            return;
+        }
+        synchronized (this) {
+            if (call == next) {
+                final long bytes = KeyValue.footprintOf(call.resultNow().entries());
+                store.client.untakenPages.add(this, bytes, () -> forget(call, call.request.argument()));
+            }
+        }
+        store.client.untakenPages.trim();
+    }
+
+    /** Makes the next poll send a new request, for the changes after a revision. */
+    private synchronized void forget(final PendingCalls.Pending call, final long after) {
+        if (call == next) {
+            next = null;
+            revision = after;
+            store.client.untakenPages.remove(this);
+        }
     }
 
     private GatunException closed() {
@@ -107,10 +129,15 @@ public final class StoreWatch implements AutoCloseable {
 
     /** Ends the watch, and any wait for it. Idempotent. */
     @Override
-    public synchronized void close() {
-        isClosed = true;
-        if (next != null) {
-            next.cancel(false);
+    public void close() {
+        final PendingCalls.Pending call;
+        synchronized (this) {
+            isClosed = true;
+            call = next;
+        }
+        if (call != null) {
+            forget(call, revision);
+            call.cancel(false);
         }
     }
 }

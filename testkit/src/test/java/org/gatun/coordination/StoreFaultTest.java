@@ -212,11 +212,52 @@ class StoreFaultTest extends StoreFixture {
         client.store.get("ready");
         client.isDropped = message -> {
             if (Thread.currentThread().getName().equals("gatun-events")) {
-                throw new OutOfMemoryError("injected");
+                throw new InternalError("injected");
             }
             return false;
         };
         assertMessage("injected", assertError(CsError.FAILED_OPERATION, () -> client.store.get("a")));
+    }
+
+    /** The errors hit the event thread and the timer, when they send and when they receive. */
+    @Test
+    void shouldKeepItsLockAndApplyWritesOnceWhenTheHeapIsFullAtTimes() throws Exception {
+        create();
+        final LossyClient client = new LossyClient(this, 1);
+        final LockGrant grant = client.store.lock("l").acquire();
+        final AtomicInteger messages = new AtomicInteger();
+        client.isDropped = _ -> {
+            final boolean isLibrary = Thread.currentThread().getName().startsWith("gatun-");
+            if (isLibrary && messages.incrementAndGet() % 97 == 0 && messages.get() < 1000) {
+                throw new OutOfMemoryError("injected");
+            }
+            return false;
+        };
+        final List<CompletableFuture<Long>> writes = new ArrayList<>();
+        while (messages.get() < 1000) {
+            addWrites(client.store, writes);
+            await(writes.getLast());
+        }
+        assertAppliedOnceAndInOrder(client.store, writes);
+        assertTrue(grant.isHeld());
+    }
+
+    @Test
+    void shouldReleaseALockAlthoughTheHeapIsFullThen() throws Exception {
+        create();
+        final LossyClient client = new LossyClient(this, 1);
+        final LockGrant grant = client.store.lock("l").acquire();
+        final Thread caller = Thread.currentThread();
+        client.isDropped = _ -> {
+            if (Thread.currentThread() == caller) {
+                throw new OutOfMemoryError("injected");
+            }
+            return false;
+        };
+
+        assertThrows(OutOfMemoryError.class, grant::close);
+
+        assertTrue(open(2).lock("l").tryAcquire(TIMEOUT).isPresent());
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.coordination.wire.Wire;
 import org.gatun.ipc.api.CsError;
@@ -22,6 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreWatchTest extends StoreFixture {
+    private static final int MIB = 1024 * 1024;
+
     @Test
     void shouldResumeAWatchOnAServerThatHasCaughtUp() throws Exception {
         final Store[] stores = openAll();
@@ -130,5 +133,27 @@ class StoreWatchTest extends StoreFixture {
         watch.close();
         assertError(CsError.BAD_HANDLE, watch::take);
         assertEquals(List.of(), stores[1].map("empty", Codec.utf8()).watch().poll(Duration.ZERO));
+    }
+
+    @Test
+    void shouldDiscardUntakenPagesBeyondTheBudgetAndFetchThemAgain() throws Exception {
+        create();
+        final LossyClient client = new LossyClient(this, 1);
+        final long start = client.store.put("start", bytes(""));
+        final List<StoreWatch> watches =
+                Stream.generate(() -> client.store.watch("big", start)).limit(12).toList();
+        for (final StoreWatch watch : watches) {
+            assertEquals(List.of(), watch.poll(Duration.ZERO));
+        }
+        final long revision = open(2).put("big", new byte[MIB]);
+        client.store.get("ready");
+        final long before = client.receivedBytes.get();
+
+        for (final StoreWatch watch : watches.reversed()) {
+            assertEquals(List.of(revision), watch.take().stream().map(Entry::revision).toList());
+            assertEquals(List.of(), watch.poll(Duration.ZERO));
+        }
+
+        assertEquals(9, (client.receivedBytes.get() - before) / MIB, "three pages fit into the budget");
     }
 }

@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.gatun.GatunException;
 import org.gatun.coordination.wire.LeaseTiming;
@@ -20,12 +21,17 @@ import org.jspecify.annotations.Nullable;
 public final class ClientSession {
     public final String key;
     /** Completes when the session has a lease. */
-    public final CompletableFuture<Reply> opened;
+    public final CompletableFuture<Reply> opened = new CompletableFuture<>();
 
-    private final StoreClient client;
+    /** The lock requests that the store may have. */
+    final Set<LockRequest> requests = ConcurrentHashMap.newKeySet();
+
+    final StoreClient client;
     private final CompletableFuture<GatunException> cause = new CompletableFuture<>();
     private final GatunException closed = new GatunException("the session is closed", CsError.CONTEXT_NOT_FOUND);
     private final Set<CompletableFuture<?>> bound = ConcurrentHashMap.newKeySet();
+    /** The number of the last renewal. Only that one schedules the next. */
+    private final AtomicLong renewals = new AtomicLong();
     /** Guards the deadline, so that it is never extended after a caller has seen it pass. */
     private final Object clock = new Object();
 
@@ -37,34 +43,59 @@ public final class ClientSession {
         this.client = client;
         key = ReservedKeys.session(client.self(), client.sequence.incrementAndGet());
         client.sessions.add(this);
-        opened = requestLease(Op.OPEN);
+        bind(opened);
+        requestLease(Op.OPEN, 0);
     }
 
-    private CompletableFuture<Reply> requestLease(final Op op) {
+    private void requestLease(final Op op, final long renewal) {
         final long sentNs = System.nanoTime();
-        return bind(client.call(new Request(op, key, 0))).whenComplete((reply, failure) -> {
-            if (failure == null) {
-                onLease(sentNs, reply.number());
+        bind(client.call(new Request(op, key, 0), call -> {
+            if (call.isCompletedExceptionally()) {
+                end(Reply.unwrap(call.exceptionNow()));
             } else {
-                end(Reply.unwrap(failure));
+                onLease(sentNs, call.resultNow().number(), renewal);
+                opened.complete(call.resultNow());
             }
-        });
+        }));
     }
 
-    private void onLease(final long sentNs, final long leaseMs) {
+    private void onLease(final long sentNs, final long durationMs, final long renewal) {
+        final long grantedNs = sentNs + LeaseTiming.heldForNs(durationMs);
         synchronized (clock) {
-            if (isOpen()) {
+            if (isOpen() && (!hasDeadline || grantedNs - deadlineNs > 0)) {
                 hasDeadline = true;
-                deadlineNs = sentNs + LeaseTiming.heldForNs(leaseMs);
+                deadlineNs = grantedNs;
             }
         }
         final long elapsedNs = System.nanoTime() - sentNs;
-        client.scheduler.runAfter(LeaseTiming.heldForNs(leaseMs) - elapsedNs, this::endIfLapsed);
-        client.scheduler.runAfter(LeaseTiming.renewAfterNs(leaseMs) - elapsedNs, () -> {
-            if (isOpen()) {
-                requestLease(Op.RENEW);
+        client.scheduler.runAfter(LeaseTiming.heldForNs(durationMs) - elapsedNs, this::endIfLapsed);
+        client.scheduler.runAfter(LeaseTiming.renewAfterNs(durationMs) - elapsedNs, () -> renewAfter(renewal));
+    }
+
+    private void renewAfter(final long renewal) {
+        if (isOpen() && renewals.compareAndSet(renewal, renewal + 1)) {
+            requestLease(Op.RENEW, renewal + 1);
+        }
+    }
+
+    /** Repeats whatever a full heap may have interrupted: the end, the timers, a renewal and the deletion of requests. */
+    void repair() {
+        final GatunException reason = endReason();
+        if (reason != null) {
+            end(reason);
+            return;
+        }
+        requests.forEach(LockRequest::repair);
+        final long remainingNs;
+        synchronized (clock) {
+            if (!hasDeadline) {
+                // A renewal would overtake the call that opens the session.
+                return;
             }
-        });
+            remainingNs = deadlineNs - System.nanoTime();
+        }
+        client.scheduler.runAfter(remainingNs, this::endIfLapsed);
+        renewAfter(renewals.get());
     }
 
     public void endIfLapsed() {
@@ -93,9 +124,12 @@ public final class ClientSession {
 
     /** Ends the session in this process. The store keeps it for the margin, in which its holders stop. Idempotent. */
     public void end(final GatunException reason) {
-        if (cause.complete(reason)) {
-            bound.forEach(future -> future.completeExceptionally(reason));
+        try {
+            cause.complete(reason);
+            bound.forEach(future -> future.completeExceptionally(cause.join()));
             client.sessions.remove(this);
+        } catch (final OutOfMemoryError e) {
+            client.onFailure(e);
         }
     }
 
@@ -114,6 +148,6 @@ public final class ClientSession {
     /** Ends the session, and returns the deletion of its keys. */
     public CompletableFuture<Reply> close() {
         end(closed);
-        return client.remove(key);
+        return client.remove(key, () -> {});
     }
 }

@@ -25,8 +25,9 @@ public final class JobThreads {
     public synchronized Thread start(final Runnable job) {
         checkOpen();
         threads.removeIf(thread -> !thread.isAlive());
-        final Thread thread = Thread.ofPlatform().name("gatun-leader").start(job);
+        final Thread thread = Thread.ofPlatform().name("gatun-leader").unstarted(job);
         threads.add(thread);
+        thread.start();
         return thread;
     }
 

@@ -8,6 +8,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.gatun.coordination.wire.Call;
 import org.gatun.coordination.wire.Position;
 import org.gatun.coordination.wire.Reply;
@@ -17,7 +18,10 @@ import org.gatun.coordination.wire.Request.Op;
 import org.gatun.coordination.wire.Response;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of a client that have no reply, and which of them it has sent on its current channel. Not thread-safe. */
+/**
+ * The calls of a client, and which of them it has sent on its current channel. A call stays until its future has completed, and
+ * {@link #resend} derives everything else from the calls. So an error between any two steps loses none. Not thread-safe.
+ */
 public final class PendingCalls {
     /** Limits what a server holds for one client. The write that exceeds it is still sent. */
     private static final long WRITE_WINDOW_BYTES = 1024 * 1024;
@@ -30,10 +34,15 @@ public final class PendingCalls {
         /** Whether any server may have received the call. Guarded like the other calls. */
         boolean wasSent;
 
+        /** Runs at least once after the completion. Unlike a dependent action, it is repeated if the heap was full. */
+        final Consumer<Pending> followUp;
+
         private final long number;
+        private boolean isAnswered;
         private Position seen = Position.UNKNOWN;
 
-        private Pending(final long number, final Request request) {
+        private Pending(final long number, final Request request, final Consumer<Pending> followUp) {
+            this.followUp = followUp;
             this.number = number;
             this.request = request;
         }
@@ -47,20 +56,23 @@ public final class PendingCalls {
     private long lastNumber;
     private long sentBytes;
 
-    Pending add(final Request request) {
-        final Pending call = new Pending(++lastNumber, request);
+    /** Returns the next call, which the caller must {@link #add}. */
+    Pending create(final Request request, final Consumer<Pending> followUp) {
+        return new Pending(++lastNumber, request, followUp);
+    }
+
+    void add(final Pending call) {
         calls.put(call.number, call);
-        if (call.request.isPrompt()) {
-            promptCalls.add(call.number);
-        }
-        if (request.kind() == Kind.WRITE) {
-            writes.add(call.number);
-        }
         enqueue(call);
-        return call;
     }
 
     private void enqueue(final Pending call) {
+        if (call.request.isPrompt()) {
+            promptCalls.add(call.number);
+        }
+        if (call.request.kind() == Kind.WRITE) {
+            writes.add(call.number);
+        }
         if (call.request.kind() == Kind.URGENT) {
             unsent.putFirst(call.number, call);
         } else {
@@ -83,14 +95,18 @@ public final class PendingCalls {
         return new Call(client, call.number, writes.isEmpty() ? 0 : writes.first(), call.seen, call.request);
     }
 
-    /** Removes and returns the call of a response, or returns {@code null} if it was withdrawn. */
+    /** Returns the call of a response, which the caller must complete, or {@code null} if it was withdrawn. */
     @Nullable
     Pending onResponse(final Response response) {
-        final Pending call = remove(response.number());
-        if (call != null && call.request.op() == Op.PING && response.reply().isSuccess()) {
+        final Pending call = calls.get(response.number());
+        if (call == null) {
+            return null;
+        }
+        endWait(call);
+        if (call.request.op() == Op.PING && response.reply().isSuccess()) {
             for (final Pending earlier : calls.headMap(call.number).values()) {
                 final Request request = earlier.request;
-                if (request.op() == Op.WATCH) {
+                if (request.op() == Op.WATCH && !earlier.isAnswered) {
                     earlier.request = request.withArgument(response.reply().number());
                 }
             }
@@ -98,28 +114,39 @@ public final class PendingCalls {
         return call;
     }
 
-    void withdraw(final Pending call) {
-        final boolean isSent = !unsent.containsKey(call.number);
-        if (remove(call.number) != null && isSent) {
-            unsent.putFirst(call.number, new Pending(call.number, new Request(Op.CANCEL, "", 0)));
+    private void endWait(final Pending call) {
+        if (!call.isAnswered) {
+            call.isAnswered = true;
+            promptCalls.remove(call.number);
+            sentBytes -= unsent.remove(call.number) == null ? call.request.windowBytes() : 0;
         }
     }
 
-    private @Nullable Pending remove(final long number) {
-        final Pending call = calls.remove(number);
-        if (call != null) {
-            writes.remove(number);
-            promptCalls.remove(number);
-            sentBytes -= unsent.remove(number) == null ? call.request.windowBytes() : 0;
+    /** Forgets a call whose future has completed, and withdraws it from the server if it has no response. Idempotent. */
+    void remove(final Pending call) {
+        if (calls.remove(call.number) == null) {
+            return;
         }
-        return call;
+        final boolean isAtServer = !call.isAnswered && !unsent.containsKey(call.number);
+        endWait(call);
+        writes.remove(call.number);
+        if (isAtServer) {
+            unsent.putFirst(call.number, new Pending(call.number, new Request(Op.CANCEL, "", 0), call.followUp));
+        }
     }
 
     /** Makes all calls be sent again, in order. */
     void resend() {
         unsent.clear();
+        writes.clear();
+        promptCalls.clear();
         sentBytes = 0;
-        calls.values().forEach(this::enqueue);
+        for (final Pending call : calls.values()) {
+            call.isAnswered = call.isDone();
+            if (!call.isAnswered) {
+                enqueue(call);
+            }
+        }
     }
 
     boolean isOldestPrompt(final long number) {

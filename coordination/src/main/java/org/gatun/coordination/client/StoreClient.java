@@ -11,10 +11,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.gatun.GatunException;
 import org.gatun.Member;
@@ -41,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the calls of a store to one server at a time, and repeats them when it changes the server. Thread-safe: its
  * monitor guards the fields that are not final, and no dependent action of a caller runs while it is held.
+ *
+ * <p>The application may fill the heap at any time, so any step may throw {@link OutOfMemoryError}. That only sets a flag. The client
+ * then neither sends nor receives until the next tick has {@linkplain #repair repaired} it, as after a gap.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
 public final class StoreClient implements Mailbox.Listener, Channel.Owner {
@@ -59,11 +64,16 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
     /** The number of restores in progress. Their uploads need the client to keep its server. */
     public final AtomicInteger restoresInProgress = new AtomicInteger();
 
+    public final UntakenPages untakenPages = new UntakenPages();
+
     private final PendingCalls calls = new PendingCalls();
     private final Object closing = new Object();
 
     private volatile @Nullable Mailbox mailbox;
     private volatile @Nullable GatunException closeReason;
+    /** Whether the heap was full since the last repair. */
+    private volatile boolean isDamaged;
+
     private @Nullable ServerSelector selector;
     private @Nullable Channel channel;
     private @Nullable ClientSession lockSession;
@@ -106,24 +116,52 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
     }
 
     /** Begins a call without blocking. The writes of this client take effect in the order of these calls. */
-    public synchronized Pending call(final Request request) {
-        final Pending call = calls.add(request);
-        call.whenComplete((reply, failure) -> {
-            if (failure != null) {
-                withdraw(call);
+    public Pending call(final Request request) {
+        return call(request, done -> {});
+    }
+
+    /** Begins a call, with an idempotent action that runs at least once after its completion, and must not block. */
+    public Pending call(final Request request, final Consumer<Pending> followUp) {
+        final Pending call;
+        final GatunException refusal;
+        synchronized (this) {
+            call = calls.create(request, followUp);
+            call.whenComplete((reply, failure) -> settle(call));
+            refusal = request.op() == Op.RELEASE ? null : closeReason;
+            if (refusal == null) {
+                send(call);
             }
-        });
-        if (closeReason != null && request.op() != Op.RELEASE) {
-            call.completeExceptionally(closeReason);
-        } else if (call.request.isPrompt()) {
-            selector().expectReply();
         }
-        flush();
+        if (refusal != null) {
+            call.completeExceptionally(refusal);
+        }
         return call;
     }
 
-    private synchronized void withdraw(final Pending call) {
-        calls.withdraw(call);
+    private void send(final Pending call) {
+        try {
+            calls.add(call);
+            if (call.request.isPrompt()) {
+                selector().expectReply();
+            }
+            flush();
+        } catch (final OutOfMemoryError e) {
+            isDamaged = true;
+            throw e;
+        }
+    }
+
+    private void settle(final Pending call) {
+        try {
+            call.followUp.accept(call);
+            forget(call);
+        } catch (final OutOfMemoryError e) {
+            isDamaged = true;
+        }
+    }
+
+    private synchronized void forget(final Pending call) {
+        calls.remove(call);
         flush();
     }
 
@@ -135,25 +173,31 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
 
     @Override
     public byte @Nullable [] nextMessage() {
-        final Call call = calls.poll(mailbox().self().incarnation(), seen);
+        final Call call = isDamaged ? null : calls.poll(mailbox().self().incarnation(), seen);
         return call == null ? null : Wire.encode(call, Call::write);
     }
 
-    /** Withdraws the call that creates the key of a lock, and removes that key if a server may have received the call. */
-    public CompletableFuture<?> undo(final Pending creation) {
-        creation.cancel(false);
+    /** Withdraws a call, and returns whether a server may have received it. */
+    boolean withdraw(final Pending call) {
+        call.cancel(false);
         synchronized (this) {
-            withdraw(creation);
-            return creation.wasSent ? remove(creation.request.key()) : CompletableFuture.completedFuture(true);
+            forget(call);
+            return call.wasSent;
         }
     }
 
-    /** Deletes the key of a lock or a session, however many attempts it takes. The future reports only the first. */
-    public CompletableFuture<Reply> remove(final String key) {
-        return call(new Request(Op.DELETE, key, Request.ANY)).whenComplete((reply, failure) -> {
+    /**
+     * Deletes the key of a lock or a session, however many attempts it takes. The future reports only the first.
+     *
+     * @param onEnd runs after the last attempt
+     */
+    CompletableFuture<Reply> remove(final String key, final Runnable onEnd) {
+        return call(new Request(Op.DELETE, key, Request.ANY), call -> {
             // A recovery deletes all such keys.
-            if (failure != null && closeReason == null && !(failure instanceof StateLostException)) {
-                scheduler.runAfter(Scheduler.TICK_NS, () -> remove(key));
+            if (call.state() == Future.State.FAILED && !isClosed() && !(call.exceptionNow() instanceof StateLostException)) {
+                scheduler.runAfter(Scheduler.TICK_NS, () -> remove(key, onEnd));
+            } else {
+                onEnd.run();
             }
         });
     }
@@ -184,14 +228,43 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
     }
 
     private void closeChannel() {
-        if (channel != null) {
-            channel.close();
+        final Channel last = channel;
+        if (last != null) {
             channel = null;
+            last.close();
             selector().onChannelClosed();
         }
     }
 
-    private synchronized void onTick() {
+    private void onTick() {
+        if (isDamaged) {
+            repair();
+        }
+        checkServer();
+    }
+
+    /** Drops the channel, and completes what an error has interrupted. Another error makes the next tick repeat this. */
+    private void repair() {
+        final List<Pending> all;
+        synchronized (this) {
+            closeChannel();
+            // An error may have left the selector with a server but no channel.
+            selector().onChannelClosed();
+            all = calls.all();
+            isDamaged = false;
+        }
+        for (final Pending call : all) {
+            if (call.isDone()) {
+                // This changes no result, but wakes the threads that the completion has missed.
+                call.complete(Reply.OTHER_STATE);
+                settle(call);
+            }
+        }
+        sessions.forEach(ClientSession::repair);
+        StoreLog.log(Level.WARNING, name, "the heap was full, so this client repeats its pending calls");
+    }
+
+    private synchronized void checkServer() {
         selector().onTick();
         if (System.nanoTime() - pingedNs
                 >= (calls.isEmpty() ? IDLE_PING_NS : selector().stallBoundNs())) {
@@ -225,9 +298,18 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
 
     @Override
     public void onMessage(final Member from, final ByteBuffer bytes) {
+        try {
+            receive(from, bytes).forEach(Runnable::run);
+        } catch (final OutOfMemoryError e) {
+            isDamaged = true;
+        }
+    }
+
+    /** Returns the completions that must run without the monitor. */
+    private synchronized List<Runnable> receive(final Member from, final ByteBuffer bytes) {
         final List<Runnable> completions = new ArrayList<>();
-        synchronized (this) {
-            switch (Message.decode(bytes)) {
+        try {
+            switch (isDamaged ? null : Message.decode(bytes)) {
                 case Message.Report report -> selector().onReport(from, report);
                 case Message.Offer offer -> {
                     if (observe(offer.position(), completions)) {
@@ -238,8 +320,10 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
                 case Message.Reset(long id) when isCurrent(from, id) -> closeChannel();
                 case null, default -> {}
             }
+        } catch (final OutOfMemoryError e) {
+            isDamaged = true;
         }
-        completions.forEach(Runnable::run);
+        return completions;
     }
 
     private boolean isCurrent(final Member server, final long id) {
@@ -328,7 +412,11 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
 
     @Override
     public void onFailure(final Throwable failure) {
-        fail(Reply.unwrap(failure));
+        if (failure instanceof OutOfMemoryError || failure.getCause() instanceof OutOfMemoryError) {
+            isDamaged = true;
+        } else {
+            fail(Reply.unwrap(failure));
+        }
     }
 
     private void fail(final GatunException reason) {
