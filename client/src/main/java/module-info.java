@@ -12,6 +12,7 @@ module org.gatun.client {
     exports org.gatun.client;
     exports org.gatun.spi to
             org.gatun.coordination,
+            org.gatun.embedded,
             org.gatun.replica;
 
     uses org.gatun.GatunBuilder;

@@ -24,6 +24,7 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.client.Connector;
 import org.gatun.ipc.message.MailboxMessages;
 import org.gatun.spi.Mailbox;
+import org.gatun.spi.OpenMailboxes;
 
 /** The implementation of {@link Mailbox}. It owns its event loop, and rejoins with the same address after an engine restart. */
 final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
@@ -130,9 +131,12 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
             if (!isOpened) {
                 listener.onOpen(JoinedMailbox.this);
                 isOpened = true;
+                OpenMailboxes.add(JoinedMailbox.this, listener);
             }
             if (!isEnded()) {
                 listener.onChange(List.copyOf(earlier), List.of());
+            } else {
+                OpenMailboxes.remove(JoinedMailbox.this);
             }
         }
 
@@ -209,6 +213,7 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
 
     @Override
     void onEnded() {
+        OpenMailboxes.remove(this);
         loop.close();
         notifyAndClose();
     }

@@ -31,7 +31,7 @@ public interface Mailbox extends AutoCloseable {
     }
 
     /**
-     * Receives the events of a mailbox. All but {@link #onClose} run on its event thread, and must not block. A call that throws
+     * Receives the events of a mailbox. All but the last two run on its event thread, and must not block. A call that throws
      * {@link OutOfMemoryError} may be repeated.
      */
     interface Listener {
@@ -62,8 +62,14 @@ public interface Mailbox extends AutoCloseable {
         default void onFailure(final Throwable failure) {}
 
         /**
-         * Called at most once, if anything but {@link #close} ends the mailbox. If that is {@link org.gatun.Gatun#close}, it runs
-         * on the caller's thread and may block, and the mailbox works until it returns.
+         * Called on a thread of its own if the JVM shuts down with an embedded engine, while the other mailboxes still work. It
+         * may block. The application's threads still run. {@link #onClose} follows.
+         */
+        default void onShutdown() {}
+
+        /**
+         * Called if anything but {@link #close} ends the mailbox. If that is {@link org.gatun.Gatun#close} or a shutdown, it runs
+         * on the caller's thread and may block, and the mailbox works until it returns. Only a shutdown may repeat the call.
          */
         void onClose();
     }

@@ -4,6 +4,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.GatunException;
@@ -69,9 +70,21 @@ public final class LeaderElection {
      *
      * @throws ExecutionException if the job has thrown while this process was the leader, which has then resigned
      * @throws InterruptedException if the caller is interrupted. The job has then been interrupted too, and has stopped
-     * @throws GatunException if the store is closed or its state is lost
+     * @throws GatunException if the store is closed or its state is lost, unless the JVM's shutdown has closed it
      */
     public void run(final Job job) throws InterruptedException, ExecutionException {
+        try {
+            runUntilDone(job);
+        } catch (final GatunException e) {
+            if (client.isShuttingDown()) {
+                // The JVM is about to halt this thread, which has no failure to report.
+                new CountDownLatch(1).await();
+            }
+            throw e;
+        }
+    }
+
+    private void runUntilDone(final Job job) throws InterruptedException, ExecutionException {
         while (true) {
             try (LockGrant grant = campaign()) {
                 final Throwable failure = lead(job, grant);

@@ -18,13 +18,17 @@ import org.gatun.ipc.api.ClientEndpoint;
  * <p>The engine runs on its own daemon threads, which never block on the application. One process can run several
  * engines, as different nodes or in different clusters. The engine logs through SLF4J with one logger for each subsystem
  * ({@code org.gatun.engine.TOTEM}, {@code org.gatun.engine.CPG} …). It never exits the process or changes its priority, signal handling or memory
- * settings. It starts one small companion process, which tells the other nodes if this one is killed. Thread-safe.
+ * settings. It starts one small companion process, which tells the other nodes if this one is killed.
+ *
+ * <p>If the engine is still open when the JVM shuts down, as after SIGTERM or {@link System#exit}, it leaves the ring once all
+ * shutdown hooks have finished. Before that, each store of the process stops its jobs, and releases its locks. Thread-safe.
  */
 public final class GatunEngine implements AutoCloseable {
     private final EmbeddedEngine engine;
 
     GatunEngine(final EmbeddedEngine engine) {
         this.engine = engine;
+        EngineShutdownHook.register(engine);
     }
 
     /** Returns a builder for configuring the cluster and choosing the local node. */

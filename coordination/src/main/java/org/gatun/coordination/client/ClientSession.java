@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.gatun.GatunException;
 import org.gatun.coordination.wire.LeaseTiming;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 // The dependent actions do not throw, and futures are compared by identity.
 @SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
 public final class ClientSession {
+    private static final long RELEASE_POLL_NS = 5_000_000L;
+
     public final String key;
     /** Completes when the session has a lease. */
     public final CompletableFuture<Reply> opened = new CompletableFuture<>();
@@ -37,6 +40,7 @@ public final class ClientSession {
 
     private boolean hasDeadline;
     private long deadlineNs;
+    private volatile long marginNs;
 
     /** Opens a session without blocking. Later writes of this client may use it at once. */
     public ClientSession(final StoreClient client) {
@@ -65,6 +69,7 @@ public final class ClientSession {
             if (isOpen() && (!hasDeadline || grantedNs - deadlineNs > 0)) {
                 hasDeadline = true;
                 deadlineNs = grantedNs;
+                marginNs = LeaseTiming.marginNs(durationMs);
             }
         }
         final long elapsedNs = System.nanoTime() - sentNs;
@@ -137,6 +142,13 @@ public final class ClientSession {
     public boolean isOpen() {
         synchronized (clock) {
             return !cause.isDone() && (!hasDeadline || System.nanoTime() - deadlineNs < 0);
+        }
+    }
+
+    /** Waits until all locks are released, or the margin has passed since the session has ended. */
+    void awaitHolders(final long endedNs) {
+        while (!requests.stream().allMatch(LockRequest::isReleased) && System.nanoTime() - endedNs < marginNs) {
+            LockSupport.parkNanos(RELEASE_POLL_NS);
         }
     }
 

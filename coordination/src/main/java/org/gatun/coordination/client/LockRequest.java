@@ -49,6 +49,10 @@ public final class LockRequest {
         }
     }
 
+    boolean isReleased() {
+        return isReleased;
+    }
+
     void repair() {
         if (isReleased) {
             release();

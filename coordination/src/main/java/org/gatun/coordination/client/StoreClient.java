@@ -74,6 +74,8 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
     /** Whether the heap was full since the last repair. */
     private volatile boolean isDamaged;
 
+    private volatile boolean isShuttingDown;
+
     private @Nullable ServerSelector selector;
     private @Nullable Channel channel;
     private @Nullable ClientSession lockSession;
@@ -426,13 +428,30 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
         }
     }
 
+    /** Returns whether the client closes because the JVM is about to halt. */
+    public boolean isShuttingDown() {
+        return isShuttingDown;
+    }
+
+    @Override
+    public void onShutdown() {
+        isShuttingDown = true;
+        onClose();
+    }
+
     /** Stops the jobs, and then releases the locks. If a job does not stop, they pass on only after their lease. */
     @Override
     public void onClose() {
         final boolean haveJobsStopped = jobs.close();
         final boolean isInterrupted = Thread.interrupted();
         synchronized (closing) {
+            final List<ClientSession> ending = List.copyOf(sessions);
+            final long stoppedNs = System.nanoTime();
             if (stop(new GatunException("store " + name + " is closed", CsError.BAD_HANDLE))) {
+                if (isShuttingDown && haveJobsStopped) {
+                    // The application has not asked for this, so its other holders may still be at work.
+                    ending.forEach(session -> session.awaitHolders(stoppedNs));
+                }
                 if (haveJobsStopped && sequence.get() > 0 && mailbox().isConnected()) {
                     awaitQuietly(
                             call(new Request(Op.RELEASE, ReservedKeys.sessionsOf(self().incarnation()), 0)),

@@ -20,6 +20,10 @@ public final class LeaseTiming {
         return HELD_PARTS * renewAfterNs(leaseMs);
     }
 
+    public static long marginNs(final long leaseMs) {
+        return (PARTS - HELD_PARTS) * renewAfterNs(leaseMs);
+    }
+
     /** Returns the shortest lease that survives an outage, both in milliseconds. */
     public static long surviving(final long outageMs) {
         return outageMs * PARTS / (HELD_PARTS - 1);
