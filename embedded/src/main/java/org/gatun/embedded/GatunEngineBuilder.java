@@ -147,6 +147,21 @@ public final class GatunEngineBuilder {
     }
 
     /**
+     * Selects timeouts with which the other nodes continue about a second after a host has died, however many they are:
+     * {@code token: 400} and {@code token_coefficient: 0}. A store's default lease then falls to 5.4 s. All nodes need the same
+     * timeouts. {@link #set} overrides these.
+     *
+     * <p>A node that pauses for a second is then excluded, and joins again. <b>Do not use this in a ring with pacemaker, DLM or
+     * Proxmox VE</b>, which would fence that node.
+     */
+    public GatunEngineBuilder shortTimeouts() {
+        settings.putIfAbsent("totem.token", "400");
+        settings.putIfAbsent("totem.token_coefficient", "0");
+        calledMethods.add("shortTimeouts");
+        return this;
+    }
+
+    /**
      * Sets any other {@code corosync.conf} option, except those that apply only to a daemon. Options in
      * {@code totem.interface} apply to the first link.
      *

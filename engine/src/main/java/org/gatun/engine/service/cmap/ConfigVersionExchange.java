@@ -57,6 +57,7 @@ final class ConfigVersionExchange implements SyncService {
     private final Supplier<String> summary;
     private final MessageWriter writer = new MessageWriter();
     private final ServiceTimers.Timer retry;
+    private final TimeoutComparison timeouts;
     /** The members that were in this node's previous ring. */
     private int[] stayed = {};
 
@@ -70,6 +71,7 @@ final class ConfigVersionExchange implements SyncService {
         this.statistics = statistics;
         this.summary = summary;
         this.retry = context.timers().create(this::announce);
+        this.timeouts = new TimeoutComparison(context);
         context.onMessage(FUNCTION, ITEMS, this::onMessage);
         context.config().track(KEY, ConfigMap.TRACK_CHANGES, (key, event, newValue, oldValue) -> announce());
     }
@@ -77,6 +79,7 @@ final class ConfigVersionExchange implements SyncService {
     @Override
     public void syncInit(final int[] transitional, final int[] members, final RingId ringId) {
         stayed = transitional;
+        timeouts.onNewRing();
         localVersion = context.config().getU64(KEY, 0);
         highestVersion = localVersion;
     }
@@ -135,6 +138,7 @@ final class ConfigVersionExchange implements SyncService {
                 message.getBytes(item + ITEM_VALUE, text, text.length);
                 final ConfigValue value = ConfigValue.text(text);
                 statistics.addUntracked(ConfigSummary.key(nodeId), () -> value);
+                timeouts.onSummary(nodeId, ConfigSummary.parse(value.plain()));
             }
             item += ITEM_VALUE + valueLength + 7 & ~7L;
         }
