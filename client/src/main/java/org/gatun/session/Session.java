@@ -100,10 +100,7 @@ public final class Session implements Gatun, Mailbox.Provider {
     @Override
     public Replica replicate(final String name, final StateMachine machine, final ReplicaOptions options) {
         loop.checkNotInListener();
-        final ReplicaProvider provider = ServiceLoader.load(ReplicaProvider.class, Session.class.getClassLoader())
-                .findFirst()
-                .orElseThrow(() ->
-                        new IllegalStateException("replicated state needs org.gatun:gatun-replica, which is missing"));
+        final ReplicaProvider provider = ReplicaProvider.find();
         final ReplicaOptions complete =
                 options.voterCount().isPresent() ? options : options.withVoterCount(configuredNodes());
         final Session own = start(loop.engine.endpoint, pollers, Duration.ofNanos(loop.engine.timeoutNs), false);

@@ -1,5 +1,8 @@
 package org.gatun.spi;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ServiceLoader;
 import java.util.function.BooleanSupplier;
 import org.gatun.Gatun;
 import org.gatun.Replica;
@@ -26,4 +29,20 @@ public interface ReplicaProvider {
             StateMachine machine,
             ReplicaOptions options,
             Runnable onClose);
+
+    /**
+     * Gives a new state machine the state in the directory of a stopped replica, on the calling thread. That includes the last
+     * commands, of which the replica did not know whether they are committed. The directory is not modified.
+     *
+     * @throws IOException if the directory is unreadable, damaged, in use or that of another replica
+     */
+    void load(Path directory, String name, StateMachine machine) throws IOException;
+
+    /** Returns the provider, or throws {@link IllegalStateException} if its artifact is missing. */
+    static ReplicaProvider find() {
+        return ServiceLoader.load(ReplicaProvider.class, ReplicaProvider.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalStateException("replicated state needs org.gatun:gatun-replica, which is missing"));
+    }
 }

@@ -20,6 +20,7 @@ import org.gatun.StateLostException;
 import org.gatun.coordination.client.ClientSession;
 import org.gatun.coordination.client.StoreClient;
 import org.gatun.coordination.wire.KeyValue;
+import org.gatun.coordination.wire.Message;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.Request;
 import org.gatun.coordination.wire.Request.Op;
@@ -101,7 +102,7 @@ public final class Store implements AutoCloseable {
     }
 
     static String groupOf(final String name) {
-        return "store." + checkKey(name);
+        return Message.groupOf(checkKey(name));
     }
 
     static void join(final Gatun gatun, final String name, final Mailbox.Role role, final Mailbox.Listener listener) {

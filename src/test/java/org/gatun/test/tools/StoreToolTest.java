@@ -107,6 +107,28 @@ class StoreToolTest {
             """);
     }
 
+    /** No engine runs at that time. */
+    @Test
+    void shouldBackUpTheDirectoryOfAKilledServer() throws URISyntaxException {
+        run("""
+            dev s --directory data
+            head -c 1M /dev/urandom >value
+            gatun store put s big <value
+            gatun store put s last 7
+            kill -9 $dev
+            wait $dev || true
+            list() { find data -type f -exec md5sum {} + | sort; }
+            before=$(list)
+            gatun store backup s backup --directory data/s | grep '^wrote revision'
+            test "$before" = "$(list)"
+            fails 1 'belongs to store.s' gatun store backup other backup --directory data/s
+            fails 1 'no data' gatun store backup s backup --directory data
+            fails 2 'cannot connect' gatun store status s --timeout 100ms
+            fails 3 'missing argument' gatun store status
+            gunzip <backup | tail -c 40 | grep -a last
+            """);
+    }
+
     /** The daemon has no {@code uidgid} section, and the second node of its nodelist is down. */
     @Test
     @Tag("full")
@@ -134,6 +156,7 @@ class StoreToolTest {
             fails 1 'cannot read the backup truncated: .*truncated' gatun store restore copy truncated
             gatun store restore copy backup
             test "$(gatun store get copy key)" = value
+            fails 1 'cannot read s: it is in use' gatun store backup s backup --directory s
             stop $server
             """);
     }

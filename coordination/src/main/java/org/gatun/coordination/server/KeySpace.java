@@ -26,6 +26,8 @@ final class KeySpace {
     /** A page ends with the entry or the revision that reaches this footprint. */
     private static final long PAGE_BYTES = 256 * 1024;
 
+    private static final String FIRST_APPLICATION_KEY = "\1";
+
     private static final Comparator<KeyValue> OLDEST_FIRST =
             Comparator.comparingLong(KeyValue::revision).thenComparing(KeyValue::key);
 
@@ -86,6 +88,11 @@ final class KeySpace {
 
     private static boolean isLockRequest(final KeyValue entry) {
         return !entry.isDeleted() && !entry.session().isEmpty() && ReservedKeys.isReserved(entry.key());
+    }
+
+    /** Returns a view of the entries that are not reserved. */
+    Collection<KeyValue> applicationKeys() {
+        return entries.tailMap(FIRST_APPLICATION_KEY).values();
     }
 
     /** Returns a view of the entries with a prefix, which must end with an ASCII character. */
@@ -155,7 +162,7 @@ final class KeySpace {
             }
         }
         final List<KeyValue> page = new ArrayList<>();
-        String from = !after.isEmpty() ? successorOf(after) : prefix.isEmpty() ? "\1" : prefix;
+        String from = !after.isEmpty() ? successorOf(after) : prefix.isEmpty() ? FIRST_APPLICATION_KEY : prefix;
         long bytes = 0;
         while (bytes < PAGE_BYTES) {
             final Map.Entry<String, KeyValue> now = entries.ceilingEntry(from);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -308,6 +309,16 @@ final class StoreMachine implements StateMachine {
             }
             default -> Reply.failure(Status.FAILED, "not a query: " + request.op());
         };
+    }
+
+    /** Writes the keys to a file, and returns their revision. */
+    long backup(final Path file) throws IOException {
+        return BackupFormat.write(file, longestLeaseMs(), out -> {
+            for (final KeyValue entry : keys.applicationKeys()) {
+                BackupFormat.writeEntry(entry, out);
+            }
+            return keys.revision();
+        });
     }
 
     @Override

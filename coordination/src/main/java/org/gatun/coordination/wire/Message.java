@@ -37,6 +37,11 @@ public sealed interface Message {
     /** The sender has closed a channel. */
     record Reset(long channel) implements Message {}
 
+    /** Returns the name of a store's group, which is also that of its replicas. */
+    static String groupOf(final String store) {
+        return "store." + store;
+    }
+
     default byte[] encode() {
         return Wire.encode(this, Message::write);
     }

@@ -70,7 +70,7 @@ public final class Applier {
      * @return the checksum of the outcomes so far
      * @throws ReplicaFailure if the state machine has thrown an {@link Error}
      */
-    long apply(final LogEntry entry) {
+    public long apply(final LogEntry entry) {
         if (entry.end().epochId() != epochId) {
             epochId = entry.end().epochId();
             outcomes = skips;
@@ -204,7 +204,8 @@ public final class Applier {
         }
     }
 
-    void restore(final InputStream in) throws IOException {
+    /** Replaces the state with what {@link #capture} has written. */
+    public void restore(final InputStream in) throws IOException {
         final DataInputStream data = new DataInputStream(in);
         results = DeduplicationTable.read(data);
         epochId = data.readLong();

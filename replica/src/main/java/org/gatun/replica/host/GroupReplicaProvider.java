@@ -1,5 +1,11 @@
 package org.gatun.replica.host;
 
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +17,9 @@ import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.StateMachine;
 import org.gatun.ipc.api.CsError;
+import org.gatun.replica.apply.Applier;
+import org.gatun.replica.log.DurableLogStore;
+import org.gatun.replica.port.Disk;
 import org.gatun.spi.DiskGate;
 import org.gatun.spi.ReplicaProvider;
 
@@ -51,6 +60,25 @@ public final class GroupReplicaProvider implements ReplicaProvider {
         } catch (final InterruptedException e) {
             loaded.thenAccept(GroupReplica::close);
             throw EventMonitor.interrupted(e);
+        }
+    }
+
+    @Override
+    public void load(final Path directory, final String name, final StateMachine machine) throws IOException {
+        final Path lock = directory.resolve("LOCK");
+        if (Files.notExists(lock)) {
+            throw new IOException("it has no data");
+        }
+        // RocksDB locks this file, except when it only reads.
+        try (FileChannel file = FileChannel.open(lock);
+                FileLock shared = file.tryLock(0, Long.MAX_VALUE, true)) {
+            if (shared == null) {
+                throw new IOException("it is in use. Stop its server first");
+            }
+            try (Disk disk = RocksDbDisk.openReadOnly(directory)) {
+                ReplicaDirectory.checkOwner(disk, name);
+                DurableLogStore.replay(disk, new Applier(machine, Set.of()));
+            }
         }
     }
 }

@@ -39,17 +39,21 @@ final class ReplicaDirectory {
                     e);
         }
         try {
-            final List<String> owners = new ArrayList<>();
-            store.scan(NAME, AFTER_NAME, value -> owners.add(new String(value, UTF_8)));
-            if (!owners.isEmpty() && !owners.contains(name)) {
-                throw new IOException("it belongs to " + owners.getFirst());
-            }
+            checkOwner(store, name);
             store.put(NAME, name.getBytes(UTF_8));
             store.commit();
             return store;
         } catch (final IOException e) {
             store.close();
             throw e;
+        }
+    }
+
+    static void checkOwner(final Disk store, final String name) throws IOException {
+        final List<String> owners = new ArrayList<>();
+        store.scan(NAME, AFTER_NAME, value -> owners.add(new String(value, UTF_8)));
+        if (!owners.isEmpty() && !owners.contains(name)) {
+            throw new IOException("it belongs to " + owners.getFirst());
         }
     }
 }

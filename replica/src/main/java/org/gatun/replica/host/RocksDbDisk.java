@@ -36,11 +36,17 @@ final class RocksDbDisk implements Disk {
 
     private static final String SNAPSHOT_PREFIX = "SNAPSHOT-";
 
+    private enum Mode {
+        READ_WRITE,
+        READ_ONLY
+    }
+
     /** Keeps the database open during a scan. */
     private final Object scanLock = new Object();
 
     private final Path directory;
     private final DiskGate gate;
+    private final Mode mode;
     private final Options options;
     private final RocksDB database;
     private final RandomAccessFile lastCommit;
@@ -50,11 +56,13 @@ final class RocksDbDisk implements Disk {
     private RocksDbDisk(
             final Path directory,
             final DiskGate gate,
+            final Mode mode,
             final Options options,
             final RocksDB database,
             final RandomAccessFile lastCommit) {
         this.directory = directory;
         this.gate = gate;
+        this.mode = mode;
         this.lastCommit = lastCommit;
         this.options = options;
         this.database = database;
@@ -63,23 +71,35 @@ final class RocksDbDisk implements Disk {
     /** Opens or creates the database in an existing directory, and locks it. */
     static Disk open(final Path directory, final DiskGate gate) throws IOException {
         loadLibrary(directory);
+        // RocksDB syncs the entries of its directory, but not the directory's own.
+        Backup.syncDirectory(directory.toRealPath().resolve(".."));
+        return open(directory, gate, Mode.READ_WRITE);
+    }
 
+    /** Opens an existing database without locking it. No file is created, changed or deleted. */
+    static Disk openReadOnly(final Path directory) throws IOException {
+        RocksDB.loadLibrary();
+        return open(directory, () -> {}, Mode.READ_ONLY);
+    }
+
+    private static Disk open(final Path directory, final DiskGate gate, final Mode mode) throws IOException {
         // The default recovery mode drops everything after a damaged record, although it may have been voted for.
         final Options options = new Options()
-                .setCreateIfMissing(true)
+                .setCreateIfMissing(mode == Mode.READ_WRITE)
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(INFO_LOG_BYTES)
                 .setKeepLogFileNum(2);
         final RandomAccessFile lastCommit =
-                new RandomAccessFile(directory.resolve("LAST_COMMIT").toFile(), "rw");
+                new RandomAccessFile(directory.resolve("LAST_COMMIT").toFile(), mode == Mode.READ_WRITE ? "rw" : "r");
         final RocksDbDisk store;
         try {
-            // RocksDB syncs the entries of its directory, but not the directory's own.
-            Backup.syncDirectory(directory.toRealPath().resolve(".."));
-            store = new RocksDbDisk(directory, gate, options, RocksDB.open(options, directory.toString()), lastCommit);
-        } catch (final IOException | RocksDBException e) {
+            final RocksDB database = mode == Mode.READ_WRITE
+                    ? RocksDB.open(options, directory.toString())
+                    : RocksDB.openReadOnly(options, directory.toString());
+            store = new RocksDbDisk(directory, gate, mode, options, database, lastCommit);
+        } catch (final RocksDBException e) {
             options.close();
             lastCommit.close();
             throw new IOException(e.getMessage(), e);
@@ -171,7 +191,7 @@ final class RocksDbDisk implements Disk {
     public Snapshot loadSnapshot(final long id) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, SNAPSHOT_PREFIX + "*")) {
             for (final Path file : files) {
-                if (!file.equals(snapshotFile(id))) {
+                if (mode == Mode.READ_WRITE && !file.equals(snapshotFile(id))) {
                     Files.deleteIfExists(file);
                 }
             }

@@ -2,6 +2,7 @@ package org.gatun.replica.log;
 
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.gatun.replica.apply.Applier;
 import org.gatun.replica.apply.ApplierQueue;
 import org.gatun.replica.port.Disk;
 import org.gatun.replica.port.ReplicaHost;
@@ -34,7 +36,7 @@ import org.gatun.replica.wire.LogTail;
  *  'L', index   the log entry that ends at this index
  * </pre>
  */
-final class DurableLogStore implements LogStore {
+public final class DurableLogStore implements LogStore {
     /** What a replica keeps besides its log. */
     record Header(int nodeId, long committedIndex, LogPosition position) {}
 
@@ -46,7 +48,13 @@ final class DurableLogStore implements LogStore {
      */
     private record SnapshotFile(long id, long length, long checksum, LogPrefix included) {
         private static final int LENGTH = 3 * Long.BYTES + LogPrefix.LENGTH;
+
+        void check(final Snapshot snapshot) throws IOException {
+            require(snapshot.length() == length && snapshot.checksum() == checksum, "its snapshot differs");
+        }
     }
+
+    private record HeaderValue(Header header, SnapshotFile file) {}
 
     private interface Task {
         void run() throws IOException;
@@ -115,24 +123,16 @@ final class DurableLogStore implements LogStore {
      * @throws IOException if the disk cannot be read, is incomplete, or has an unknown format
      */
     Header load(final ReplicatedLog log, final ApplierQueue applier, final Path temporaryDirectory) throws IOException {
-        final List<ByteBuffer> values = new ArrayList<>();
-        disk.scan(HEADER, AFTER_HEADER, value -> values.add(ByteBuffer.wrap(value)));
-        if (values.isEmpty()) {
+        final HeaderValue value = readHeader(disk);
+        if (value == null) {
             return null;
         }
-        final ByteBuffer value = values.getFirst();
-        final LogPosition position = LogPosition.get(value);
-        if (position == null) {
-            throw new IOException("it was written by an incompatible library version");
-        }
-        final Header stored = new Header(value.getInt(), value.getLong(), position);
-        file = new SnapshotFile(value.getLong(), value.getLong(), value.getLong(), LogPrefix.get(value));
+        final Header stored = value.header;
+        file = value.file;
         scheduleCompaction();
         try (Snapshot snapshot = disk.loadSnapshot(file.id)) {
             if (snapshot != null) {
-                require(
-                        snapshot.length() == file.length && snapshot.checksum() == file.checksum,
-                        "its snapshot differs");
+                file.check(snapshot);
                 log.startAt(new LogTail(
                         true, file.included, LogTail.read(snapshot.open()).epochs(), List.of()));
             }
@@ -143,6 +143,52 @@ final class DurableLogStore implements LogStore {
             }
         }
         return stored;
+    }
+
+    /** Returns {@code null} if the disk is empty. */
+    private static HeaderValue readHeader(final Disk disk) throws IOException {
+        final List<ByteBuffer> values = new ArrayList<>();
+        disk.scan(HEADER, AFTER_HEADER, value -> values.add(ByteBuffer.wrap(value)));
+        if (values.isEmpty()) {
+            return null;
+        }
+        final ByteBuffer value = values.getFirst();
+        final LogPosition position = LogPosition.get(value);
+        if (position == null) {
+            throw new IOException("it was written by an incompatible library version");
+        }
+        return new HeaderValue(
+                new Header(value.getInt(), value.getLong(), position),
+                new SnapshotFile(value.getLong(), value.getLong(), value.getLong(), LogPrefix.get(value)));
+    }
+
+    /**
+     * Applies the snapshot and all entries of a disk. Those after its commit index may have been acknowledged too.
+     *
+     * @throws IOException if the disk is empty, or see {@link #load}
+     */
+    public static void replay(final Disk disk, final Applier applier) throws IOException {
+        final HeaderValue value = readHeader(disk);
+        if (value == null || value.header.position.index() == 0) {
+            throw new IOException("it has no data");
+        }
+        try (Snapshot snapshot = disk.loadSnapshot(value.file.id)) {
+            if (snapshot != null) {
+                value.file.check(snapshot);
+                final InputStream in = snapshot.open();
+                LogTail.read(in);
+                applier.restore(in);
+            }
+        }
+        final long[] length = {value.file.included.index()};
+        disk.scan(key(0), AFTER_LOG, bytes -> {
+            final LogEntry entry = LogEntry.of(bytes);
+            require(entry.previousIndex() == length[0], "its log has a hole after index " + length[0]);
+            applier.apply(entry);
+            length[0] = entry.end().index();
+            return true;
+        });
+        require(length[0] == value.header.position.index(), "its log ends early, at index " + length[0]);
     }
 
     private void loadEntries(final ReplicatedLog log, final Header stored, final DataOutputStream committed)

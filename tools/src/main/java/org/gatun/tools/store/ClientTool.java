@@ -42,7 +42,7 @@ abstract class ClientTool extends StoreTool {
     abstract void call(Store store) throws InterruptedException;
 
     @Override
-    final void perform() throws InterruptedException {
+    void perform() throws InterruptedException {
         // The exception of a call has the same cause as the log.
         LineLog.disable();
         try (Gatun gatun = Gatun.builder().timeout(timeout).connect();

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.gatun.GatunException;
 import org.gatun.coordination.Store;
+import org.gatun.coordination.server.DirectoryBackup;
 import org.gatun.ipc.api.CsError;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
@@ -47,7 +48,7 @@ final class MaintenanceTools {
     @Command(
             description = {
                 "Continues a lost store from the most recent copy that a server has.",
-                "All voters must run a server, so replace hosts that are gone.",
+                "All voters must run a server. If hosts are gone for good, see \"backup --directory\".",
                 "The last writes may be missing, so its clients fail and must be restarted. Does nothing if the store is intact."
             })
     static final class Recover extends ClientTool {
@@ -65,27 +66,57 @@ final class MaintenanceTools {
     @Command(
             description = {
                 "Writes the keys of one revision to a file.",
-                "Writes continue meanwhile. Sessions and locks are left out."
+                "Writes continue meanwhile. Sessions and locks are left out.",
+                "With --directory, it reads the copy of a stopped server instead, which may lack the last writes. That needs neither an engine nor a majority."
             })
     static final class Backup extends ClientTool {
+        private interface Source {
+            long writeTo(Path file) throws IOException;
+        }
+
         private Path file;
+        private Path directory;
 
         @Override
         protected void declare(final OptionTable options) {
             super.declare(options);
             options.operand("<file>", "The file, which is replaced atomically.", text -> file = Path.of(text));
+            options.value(
+                    "--directory",
+                    "<directory>",
+                    "The directory of a stopped server, which is only read.",
+                    text -> directory = Path.of(text));
         }
 
         @Override
-        void call(final Store store) {
+        void perform() throws InterruptedException {
             // The backup is renamed to the file, which would replace /dev/null or the link /dev/stdout.
             if (file.toString().equals("-")
                     || Files.isSymbolicLink(file)
                     || (Files.exists(file) && !Files.isRegularFile(file))) {
                 throw failure(1, "cannot replace " + file + ": not a regular file");
             }
+            if (directory == null) {
+                super.perform();
+                return;
+            }
+            final DirectoryBackup copy;
             try {
-                final long revision = store.admin().backup(file);
+                copy = new DirectoryBackup(directory, storeName);
+            } catch (final IOException e) {
+                throw failure(1, "cannot read " + directory + ": " + ToolFailure.reason(e));
+            }
+            write(copy::writeTo);
+        }
+
+        @Override
+        void call(final Store store) {
+            write(store.admin()::backup);
+        }
+
+        private void write(final Source source) {
+            try {
+                final long revision = source.writeTo(file);
                 print(new Json().put("revision", revision), "wrote revision " + revision + " to " + file);
             } catch (final IOException e) {
                 throw failure(1, "cannot write " + file + ": " + ToolFailure.reason(e));
