@@ -51,7 +51,7 @@ class StoreServiceTest {
         assertEquals(pid, hosts.run("alpha", PID));
 
         hosts.run("alpha", "systemctl stop corosync; rm -r /run/gatun; systemctl restart gatun-store@shop");
-        hosts.await("beta", HEALTHY + " && false || [ $? = 3 ]");
+        hosts.await("beta", HEALTHY + " && false || [ $? = 1 ]");
         hosts.run("alpha", "systemctl start corosync");
         hosts.await("beta", HEALTHY);
         assertEquals("0\n", hosts.run("alpha", "systemctl show -P NRestarts gatun-store@shop"));

@@ -15,12 +15,12 @@ import picocli.CommandLine.Command;
             "Runs and administers a replicated key-value store with locks.",
             "Run \"gatun store serve NAME\" on each node, and then \"gatun store create NAME\" on one. Each command has --help."
         },
-        exitCodeListHeading = "%nExit status:%n",
+        exitCodeListHeading = "%nExit status, except of the command status:%n",
         exitCodeList = {
             "0:Success.",
             "1:Failure.",
             "2:The command line is invalid.",
-            "3:The key or session does not exist, the condition is false, or the store is degraded or full.",
+            "3:The key or session does not exist, or the condition is false.",
             "4:Timeout. A change may still take effect."
         })
 public final class StoreCommand {

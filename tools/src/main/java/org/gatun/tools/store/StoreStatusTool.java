@@ -13,8 +13,10 @@ import org.gatun.GatunException;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.coordination.Store;
 import org.gatun.coordination.StoreAdmin;
+import org.gatun.ipc.api.CsError;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.cli.ToolOutput;
+import org.gatun.tools.observe.ClusterHealth.Severity;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 
@@ -22,7 +24,7 @@ import picocli.CommandLine.Command;
 @Command(
         description = {
             "Shows the health, the size and the servers of a store.",
-            "The exit status is 0 if all voters are ready, 3 if the store works without some or is 95 percent full, and 1 if it is unavailable."
+            "Exit status, like that of gatun status: 0 = OK, 1 = warning (it works without some voters, or is 95 percent full), 2 = critical (it is unavailable), 3 = unknown."
         })
 final class StoreStatusTool extends ClientTool {
     private static final double MIB = 1024 * 1024;
@@ -72,6 +74,22 @@ final class StoreStatusTool extends ClientTool {
         super(Duration.ofSeconds(5));
     }
 
+    @Override
+    void perform() throws InterruptedException {
+        try {
+            super.perform();
+        } catch (final GatunException e) {
+            // Without permission, this user cannot find out. Otherwise the engine is down or hung.
+            final Severity severity = e.error() == CsError.ACCESS ? Severity.UNKNOWN : Severity.CRITICAL;
+            throw failure(severity.exitStatus(), LineLog.describe(e));
+        }
+    }
+
+    @Override
+    protected int usageErrorStatus() {
+        return Severity.UNKNOWN.exitStatus();
+    }
+
     private static boolean isReady(final StoreAdmin.Server server) {
         return server.phase() == Phase.READY;
     }
@@ -108,7 +126,7 @@ final class StoreStatusTool extends ClientTool {
                     new Json().put("cause", cause),
                     cause,
                     nodes(store.admin().servers()));
-            throw ToolFailure.silent(1);
+            throw ToolFailure.silent(Severity.CRITICAL.exitStatus());
         }
         final Collection<Node> nodes = nodes(store.admin().servers());
         final boolean isHealthy =
@@ -128,7 +146,7 @@ final class StoreStatusTool extends ClientTool {
                         usage.revision()),
                 nodes);
         if (!isHealthy || isFull) {
-            throw ToolFailure.silent(EXIT_NEGATIVE);
+            throw ToolFailure.silent(Severity.WARNING.exitStatus());
         }
     }
 

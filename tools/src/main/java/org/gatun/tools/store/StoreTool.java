@@ -35,7 +35,7 @@ abstract class StoreTool extends Tool {
         } catch (final GatunException e) {
             throw failure(e.error() == CsError.TIMEOUT ? EXIT_TIMEOUT : 1, LineLog.describe(e));
         } catch (final IllegalArgumentException e) {
-            throw failure(EXIT_USAGE, e.getMessage());
+            throw failure(usageErrorStatus(), e.getMessage());
         }
     }
 
@@ -46,7 +46,7 @@ abstract class StoreTool extends Tool {
     final Duration duration(final String option, final String text) {
         final Matcher matcher = DURATION.matcher(text);
         if (!matcher.matches()) {
-            throw failure(EXIT_USAGE, option + " expects a duration such as 500ms, 30s or 5m: " + text);
+            throw failure(usageErrorStatus(), option + " expects a duration such as 500ms, 30s or 5m: " + text);
         }
         final long amount = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {
@@ -57,7 +57,7 @@ abstract class StoreTool extends Tool {
     }
 
     @Override
-    protected final int usageErrorStatus() {
+    protected int usageErrorStatus() {
         return EXIT_USAGE;
     }
 }
