@@ -4,20 +4,15 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.gatun.Member;
-import org.gatun.View;
 import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
-import org.gatun.client.CpgReason;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
@@ -49,7 +44,11 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
      * @param onClosed called once, when it has ended and {@link Listener#onClose} has returned
      */
     JoinedMailbox(
-            final EventLoop loop, final String group, final Role role, final Listener listener, final Consumer<JoinedMailbox> onClosed) {
+            final EventLoop loop,
+            final String group,
+            final Role role,
+            final Listener listener,
+            final Consumer<JoinedMailbox> onClosed) {
         super(loop);
         this.group = group;
         this.listener = listener;
@@ -113,7 +112,8 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
             if (isEnded()) {
                 return;
             }
-            final List<Member> joined = joins.stream().map(JoinedMailbox::member).toList();
+            final List<Member> joined =
+                    joins.stream().map(JoinedMailbox::member).toList();
             final List<Member> left = leaves.stream().map(JoinedMailbox::member).toList();
             if (hasJoined) {
                 listener.onChange(joined, left);
@@ -179,7 +179,9 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
     public boolean offer(final Member to, final byte[] message) {
         synchronized (offers) {
             final Cpg current = connection();
-            return current != null && isReady() && current.sendToMailbox(to.nodeId(), to.incarnation(), message) == CsError.OK;
+            return current != null
+                    && isReady()
+                    && current.sendToMailbox(to.nodeId(), to.incarnation(), message) == CsError.OK;
         }
     }
 

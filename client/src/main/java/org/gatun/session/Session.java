@@ -3,7 +3,6 @@ package org.gatun.session;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Objects;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;

@@ -24,7 +24,8 @@ public final class OpenMailboxes {
     public static void shutDownAll() throws InterruptedException {
         final List<Mailbox.Listener> listeners = List.copyOf(OPEN.values());
         final List<Thread> threads = listeners.stream()
-                .map(listener -> Thread.ofPlatform().name("gatun-shutdown").daemon().start(listener::onShutdown))
+                .map(listener ->
+                        Thread.ofPlatform().name("gatun-shutdown").daemon().start(listener::onShutdown))
                 .toList();
         for (final Thread thread : threads) {
             thread.join();

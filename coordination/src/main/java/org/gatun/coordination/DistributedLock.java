@@ -8,13 +8,11 @@ import java.util.concurrent.TimeoutException;
 import org.gatun.Member;
 import org.gatun.coordination.client.ClientSession;
 import org.gatun.coordination.client.LockRequest;
-import org.gatun.coordination.client.PendingCalls;
 import org.gatun.coordination.client.StoreClient;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.Request;
 import org.gatun.coordination.wire.Request.Op;
 import org.gatun.coordination.wire.ReservedKeys;
-import org.gatun.coordination.wire.Wire;
 
 /**
  * A fair lock among the processes of a {@link Store}. Waiters receive it in the order in which the store has committed

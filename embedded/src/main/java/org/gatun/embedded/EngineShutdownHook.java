@@ -99,6 +99,7 @@ final class EngineShutdownHook extends Thread {
     private boolean haveHooksFinished() {
         final Thread thread = Objects.requireNonNull(shutdownThread);
         return thread.getState() == State.BLOCKED
-                && Stream.of(thread.getStackTrace()).anyMatch(frame -> frame.getClassName().equals(LAST_STEP));
+                && Stream.of(thread.getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().equals(LAST_STEP));
     }
 }

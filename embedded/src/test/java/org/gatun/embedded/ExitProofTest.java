@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.gatun.Gatun;
 import org.gatun.Member;
-import org.gatun.View;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.spi.Mailbox;
 import org.junit.jupiter.api.AfterEach;
@@ -197,7 +196,8 @@ class ExitProofTest {
 
     private void ping(final long incarnation) throws InterruptedException {
         observer.senders.clear();
-        await(() -> observer.members.stream().allMatch(member -> observer.mailbox.offer(member, new byte[Mailbox.MAX_MESSAGE_BYTES]))
+        await(() -> observer.members.stream()
+                        .allMatch(member -> observer.mailbox.offer(member, new byte[Mailbox.MAX_MESSAGE_BYTES]))
                 && observer.senders.contains(incarnation));
     }
 

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.Gatun;
 import org.gatun.Group;
 import org.gatun.Member;
-import org.gatun.View;
 import org.gatun.embedded.GatunEngine;
 import org.gatun.embedded.GatunEngineBuilder;
 import org.gatun.examples.SmallCluster;

@@ -24,8 +24,8 @@ final class LossyClient {
         store = fixture.open((Gatun) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Gatun.class, Mailbox.Provider.class},
-                (_, _, arguments) ->
-                        provider.openMailbox((String) arguments[0], (Mailbox.Role) arguments[1], lossy((Mailbox.Listener) arguments[2]))));
+                (_, _, arguments) -> provider.openMailbox(
+                        (String) arguments[0], (Mailbox.Role) arguments[1], lossy((Mailbox.Listener) arguments[2]))));
     }
 
     private Mailbox.Listener lossy(final Mailbox.Listener listener) {

@@ -140,8 +140,9 @@ class StoreWatchTest extends StoreFixture {
         create();
         final LossyClient client = new LossyClient(this, 1);
         final long start = client.store.put("start", bytes(""));
-        final List<StoreWatch> watches =
-                Stream.generate(() -> client.store.watch("big", start)).limit(12).toList();
+        final List<StoreWatch> watches = Stream.generate(() -> client.store.watch("big", start))
+                .limit(12)
+                .toList();
         for (final StoreWatch watch : watches) {
             assertEquals(List.of(), watch.poll(Duration.ZERO));
         }
@@ -150,7 +151,9 @@ class StoreWatchTest extends StoreFixture {
         final long before = client.receivedBytes.get();
 
         for (final StoreWatch watch : watches.reversed()) {
-            assertEquals(List.of(revision), watch.take().stream().map(Entry::revision).toList());
+            assertEquals(
+                    List.of(revision),
+                    watch.take().stream().map(Entry::revision).toList());
             assertEquals(List.of(), watch.poll(Duration.ZERO));
         }
 

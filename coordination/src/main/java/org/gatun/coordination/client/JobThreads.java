@@ -5,14 +5,17 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.coordination.wire.StoreLog;
 import org.gatun.ipc.api.CsError;
 
 /** The threads of a process's leaders, which must stop before its store closes. Thread-safe. */
 public final class JobThreads {
-    /** A shutdown hook must not wait for ever, because the job may be the caller of {@link System#exit}. */
+    /** A shutdown must not wait for ever for a job that ignores its interrupt. */
     public static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final String name;
     private final Set<Thread> threads = new HashSet<>();
@@ -53,15 +56,15 @@ public final class JobThreads {
         final long deadlineNs = System.nanoTime() + STOP_TIMEOUT.toNanos();
         boolean isInterrupted = false;
         for (final Thread thread : others) {
-            while (thread.isAlive() && deadlineNs - System.nanoTime() > 0) {
+            while (isRunning(thread) && deadlineNs - System.nanoTime() > 0) {
                 try {
-                    thread.join(Duration.ofNanos(deadlineNs - System.nanoTime()));
+                    thread.join(POLL_INTERVAL);
                 } catch (final InterruptedException e) {
                     isInterrupted = true;
                 }
             }
         }
-        final boolean haveStopped = others.stream().noneMatch(Thread::isAlive);
+        final boolean haveStopped = others.stream().noneMatch(JobThreads::isRunning);
         if (!haveStopped) {
             StoreLog.LOGGER.log(
                     Level.WARNING,
@@ -71,5 +74,11 @@ public final class JobThreads {
             Thread.currentThread().interrupt();
         }
         return haveStopped;
+    }
+
+    /** A job that has called {@link System#exit} has stopped too, although its thread lives until the JVM halts. */
+    private static boolean isRunning(final Thread thread) {
+        return thread.isAlive()
+                && Stream.of(thread.getStackTrace()).noneMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
     }
 }

@@ -21,7 +21,6 @@ import java.util.function.Function;
 import org.gatun.GatunException;
 import org.gatun.Member;
 import org.gatun.StateLostException;
-import org.gatun.View;
 import org.gatun.coordination.client.PendingCalls.Pending;
 import org.gatun.coordination.wire.Call;
 import org.gatun.coordination.wire.Channel;
@@ -196,7 +195,9 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
     CompletableFuture<Reply> remove(final String key, final Runnable onEnd) {
         return call(new Request(Op.DELETE, key, Request.ANY), call -> {
             // A recovery deletes all such keys.
-            if (call.state() == Future.State.FAILED && !isClosed() && !(call.exceptionNow() instanceof StateLostException)) {
+            if (call.state() == Future.State.FAILED
+                    && !isClosed()
+                    && !(call.exceptionNow() instanceof StateLostException)) {
                 scheduler.runAfter(Scheduler.TICK_NS, () -> remove(key, onEnd));
             } else {
                 onEnd.run();

@@ -2,6 +2,7 @@ package org.gatun.coordination.server;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -182,7 +183,7 @@ final class CallExecutor {
                 replica.readLocal(() -> {
                     machine.evaluateQueries();
                     return true;
-                });
+                }, ChronoUnit.FOREVER.getDuration());
             }
         } catch (final InterruptedException e) {
             // The server is closed.

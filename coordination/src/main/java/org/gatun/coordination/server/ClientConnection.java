@@ -41,7 +41,12 @@ final class ClientConnection implements Channel.Owner {
 
     private boolean isPaused;
 
-    ClientConnection(final Mailbox mailbox, final Scheduler scheduler, final QueryScheduler queries, final Member client, final long id) {
+    ClientConnection(
+            final Mailbox mailbox,
+            final Scheduler scheduler,
+            final QueryScheduler queries,
+            final Member client,
+            final long id) {
         this.queries = queries;
         channel = new Channel(mailbox, scheduler, this, client, id);
     }

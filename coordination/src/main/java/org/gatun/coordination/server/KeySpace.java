@@ -134,10 +134,12 @@ final class KeySpace {
         }
         if (former != null && isLockRequest(former)) {
             queues.computeIfPresent(
-                    ReservedKeys.queueOf(key), (prefix, queue) -> queue.remove(former) && queue.isEmpty() ? null : queue);
+                    ReservedKeys.queueOf(key),
+                    (prefix, queue) -> queue.remove(former) && queue.isEmpty() ? null : queue);
         }
         if (isLockRequest(entry)) {
-            queues.computeIfAbsent(ReservedKeys.queueOf(key), prefix -> new TreeSet<>(OLDEST_FIRST)).add(entry);
+            queues.computeIfAbsent(ReservedKeys.queueOf(key), prefix -> new TreeSet<>(OLDEST_FIRST))
+                    .add(entry);
         }
         return former;
     }

@@ -62,7 +62,8 @@ final class QueryScheduler {
         query.queue.fresh.remove(query);
         query.queue.woken.remove(query);
         waiting.computeIfPresent(
-                query.call.request().key(), (prefix, queries) -> queries.remove(query) && queries.isEmpty() ? null : queries);
+                query.call.request().key(),
+                (prefix, queries) -> queries.remove(query) && queries.isEmpty() ? null : queries);
     }
 
     /** Makes a new query due. The caller must evaluate it, or call {@link #signal}. */

@@ -22,7 +22,6 @@ import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.ReplicaStatus;
 import org.gatun.ReplicaStatus.Phase;
-import org.gatun.View;
 import org.gatun.coordination.wire.Call;
 import org.gatun.coordination.wire.Message;
 import org.gatun.coordination.wire.Position;
@@ -179,7 +178,8 @@ public final class ServerAgent implements Mailbox.Listener {
             when connection != null && frame.channel() == connection.id() -> onFrame(from, connection, frame);
             case Message.Frame frame -> {
                 disconnect(from);
-                final ClientConnection opened = new ClientConnection(mailbox(), scheduler, machine.queries, from, frame.channel());
+                final ClientConnection opened =
+                        new ClientConnection(mailbox(), scheduler, machine.queries, from, frame.channel());
                 connections.put(from, opened);
                 onFrame(from, opened, frame);
             }

@@ -11,13 +11,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -97,7 +95,9 @@ final class StoreMachine implements StateMachine {
         final long longestMs = longestLeaseMs();
         position = new Position(index, index);
         queries.wakeAll(keys.revision());
-        write(keys.withPrefix(ReservedKeys.SESSIONS).stream().map(session -> deletionOf(session.key())).toList());
+        write(keys.withPrefix(ReservedKeys.SESSIONS).stream()
+                .map(session -> deletionOf(session.key()))
+                .toList());
         if (createdIndex == 0) {
             createdIndex = index;
         } else {
@@ -233,8 +233,10 @@ final class StoreMachine implements StateMachine {
     /** Returns the next older request for a lock, or else the barrier, if there is either. */
     private List<KeyValue> predecessorOf(final String key) {
         final KeyValue request = keys.get(key);
-        final KeyValue older = request == null ? null : keys.queue(ReservedKeys.queueOf(key)).lower(request);
-        return Stream.ofNullable(older == null ? keys.get(ReservedKeys.BARRIER) : older).toList();
+        final KeyValue older =
+                request == null ? null : keys.queue(ReservedKeys.queueOf(key)).lower(request);
+        return Stream.ofNullable(older == null ? keys.get(ReservedKeys.BARRIER) : older)
+                .toList();
     }
 
     private Reply add(final Request request) {
@@ -291,7 +293,8 @@ final class StoreMachine implements StateMachine {
             case HOLDER ->
                 Reply.of(
                         keys.revision(),
-                        keys.queue(key).stream().findFirst()
+                        keys.queue(key).stream()
+                                .findFirst()
                                 .filter(first -> predecessorOf(first.key()).isEmpty())
                                 .stream()
                                 .toList());

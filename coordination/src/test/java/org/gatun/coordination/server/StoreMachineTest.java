@@ -182,8 +182,9 @@ class StoreMachineTest {
     @Test
     void shouldLetClientsTakeTurnsAndSkipOneThatDoesNotRead() {
         final Request get = new Request(Op.GET, "a", 0);
-        final List<CompletableFuture<Reply>> many =
-                Stream.generate(() -> add(get, new CompletableFuture<>(), queue)).limit(100).toList();
+        final List<CompletableFuture<Reply>> many = Stream.generate(() -> add(get, new CompletableFuture<>(), queue))
+                .limit(100)
+                .toList();
         final CompletableFuture<Reply> other = add(get, new CompletableFuture<>(), new QueryScheduler.ClientQueue());
         assertEquals(many.getFirst(), machine.queries.poll().reply);
         assertEquals(other, machine.queries.poll().reply);
@@ -201,8 +202,9 @@ class StoreMachineTest {
             put("k" + i, Wire.EMPTY);
         }
         final Request list = Request.page("", Request.ANY, "");
-        final List<CompletableFuture<Reply>> pages =
-                Stream.generate(() -> add(list, new CompletableFuture<>(), queue)).limit(2000).toList();
+        final List<CompletableFuture<Reply>> pages = Stream.generate(() -> add(list, new CompletableFuture<>(), queue))
+                .limit(2000)
+                .toList();
 
         machine.evaluateQueries();
 
@@ -256,7 +258,8 @@ class StoreMachineTest {
 
         assertEquals(Set.of(sessions.getLast()), machine.leases.keySet());
         assertEquals(0, machine.leases.get(sessions.getLast()).durationMs());
-        assertEquals(Status.SESSION_ENDED, apply(Op.RENEW, sessions.getLast(), 1000).status());
+        assertEquals(
+                Status.SESSION_ENDED, apply(Op.RENEW, sessions.getLast(), 1000).status());
     }
 
     @Test

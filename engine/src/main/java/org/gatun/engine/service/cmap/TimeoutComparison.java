@@ -38,7 +38,8 @@ final class TimeoutComparison {
     void onSummary(final int nodeId, final ConfigSummary summary) {
         final Map<String, String> settings = summary.settings();
         if (settings.containsKey("totem.token")) {
-            timeouts.put(nodeId, "token=" + settings.get("totem.token") + " consensus=" + settings.get("totem.consensus"));
+            timeouts.put(
+                    nodeId, "token=" + settings.get("totem.token") + " consensus=" + settings.get("totem.consensus"));
         }
         if (!logged.isEmpty() || !timeouts.values().stream().allMatch(text -> text.equals(timeouts.get(nodeId)))) {
             timer.start(SETTLE_NS);
@@ -52,7 +53,10 @@ final class TimeoutComparison {
                 .map(member -> "node " + Integer.toUnsignedString(member.getKey()) + " has " + member.getValue())
                 .toList();
         if (!others.isEmpty() && !others.equals(logged)) {
-            LOGGER.warn("The timeouts of this node differ from its ring's: it has {}, but {}", own, String.join(", ", others));
+            LOGGER.warn(
+                    "The timeouts of this node differ from its ring's: it has {}, but {}",
+                    own,
+                    String.join(", ", others));
         }
         logged = others;
     }
