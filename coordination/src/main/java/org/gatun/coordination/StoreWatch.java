@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.gatun.GatunException;
 import org.gatun.coordination.client.PendingCalls;
-import org.gatun.coordination.client.PendingCalls.Pending;
 import org.gatun.coordination.wire.KeyValue;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.Request;

@@ -1,6 +1,7 @@
 package org.gatun.test.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -27,6 +28,9 @@ import org.gatun.test.coordination.LockChecker.Fault;
 abstract class StoreCampaign {
     /** The longest pause between two calls of a busy client. */
     static final int BUSY_THINK_MS = 20;
+
+    /** About half of what a store's history holds, in which the locks take space too. */
+    private static final int KEPT_CHANGES = 20_000;
 
     /** A running client or server. */
     interface Program {
@@ -103,6 +107,7 @@ abstract class StoreCampaign {
                     injector.inject(random.nextBoolean() ? leader() : any);
                     awaitRecovery();
                     extendLog();
+                    compareCopies();
                 }
                 // Not after each fault: the history grows while it is checked, so a slow machine would never catch up.
                 System.out.println("checked " + check().summary);
@@ -125,7 +130,7 @@ abstract class StoreCampaign {
         servers.get(nodes.getFirst()).execute("create");
     }
 
-    private void startServer(final int node) {
+    final void startServer(final int node) {
         servers.put(node, launchServer(node, directory.resolve("store" + node)));
     }
 
@@ -207,6 +212,12 @@ abstract class StoreCampaign {
         expect(old, "close");
         workers.removeAll(old);
         old.forEach(worker -> worker.program.kill());
+    }
+
+    /** Declares that a client is about to exit by itself. */
+    final void retire(final Worker victim) {
+        killedNs.put(victim.name, System.nanoTime());
+        workers.remove(victim);
     }
 
     /** Kills clients, after the engines and servers of some nodes. */
@@ -298,6 +309,22 @@ abstract class StoreCampaign {
     private void extendLog() throws Exception {
         log.addAll(Change.parse(workers.getFirst().program.execute("log " + loggedRevision)));
         loggedRevision = log.getLast().revision();
+    }
+
+    /** Checks that the server of each node still has every change that was committed before the fault, and no other. */
+    private void compareCopies() throws Exception {
+        final int first = Math.max(0, log.size() - KEPT_CHANGES);
+        final List<Change> expected = log.subList(first, log.size());
+        for (final int node : nodes) {
+            final Worker reader = workers.stream()
+                    .filter(worker -> worker.node == node)
+                    .findFirst()
+                    .orElseThrow();
+            final long after = first == 0 ? 0 : log.get(first - 1).revision();
+            final List<Change> copy = Change.parse(reader.program.execute("log " + after));
+            assertIterableEquals(
+                    expected, copy.subList(0, Math.min(copy.size(), expected.size())), "the changes on node " + node);
+        }
     }
 
     /** Stops the clients, and checks and discards their history. The next clients must find the same keys. */

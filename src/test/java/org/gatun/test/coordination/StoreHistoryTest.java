@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs all faults of a {@link HostStoreCampaign} on three nodes, each with a server and two clients. */
+/** Runs all faults of a {@link HostStoreCampaign} and of an {@link EmbeddedStoreCampaign} on three nodes. */
 @Tag("full")
 @Tag("busy")
 @Timeout(value = 25, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -20,6 +20,14 @@ class StoreHistoryTest {
         // With a shorter token timeout, a busy machine would cause faults of its own.
         try (Cluster cluster = new Cluster(new EngineMix("GGG"), ClusterSettings.QUICK.withTokenMs(3000), 38)) {
             final HostStoreCampaign campaign = new HostStoreCampaign(cluster.start(), 2, StoreCampaign.BUSY_THINK_MS);
+            campaign.run(Long.getLong("gatun.store.seed", System.currentTimeMillis()), ROUNDS, campaign.faults());
+        }
+    }
+
+    @Test
+    void shouldBeLinearizableAndExclusiveWithEmbeddedEnginesAndShortTimeouts() throws Exception {
+        try (Cluster cluster = new Cluster(new EngineMix("GGG"), ClusterSettings.DEFAULT, 38)) {
+            final EmbeddedStoreCampaign campaign = new EmbeddedStoreCampaign(cluster);
             campaign.run(Long.getLong("gatun.store.seed", System.currentTimeMillis()), ROUNDS, campaign.faults());
         }
     }

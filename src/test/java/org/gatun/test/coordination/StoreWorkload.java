@@ -138,6 +138,11 @@ final class StoreWorkload {
                 store.close();
                 yield "true";
             }
+            case "locksOf" ->
+                ""
+                        + patient.admin().locks().stream()
+                                .filter(lock -> lock.session().process().nodeId() == Integer.parseInt(words[1]))
+                                .count();
             case "log" -> changesAfter(Long.parseLong(words[1]), patient);
             default -> throw new IllegalArgumentException("unknown command: " + command);
         };

@@ -18,7 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.gatun.StateLostException;
+import org.gatun.coordination.server.DirectoryBackup;
 import org.gatun.ipc.api.CsError;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -182,5 +184,34 @@ class StoreRecoveryTest extends StoreFixture {
         assertThrows(StateLostException.class, () -> fresh.get("k/"));
         fresh.admin().restore(backup);
         assertEquals(expected, fresh.list("").entries());
+    }
+
+    @Tag("full")
+    @Test
+    void shouldRestoreEveryKeyFromTheDirectoryOfALoneSurvivor() throws Exception {
+        final Store store = openAll()[1];
+        // Enough for a snapshot, which the later writes follow.
+        for (int i = 0; i < 34; i++) {
+            store.put("large/" + i % 3, new byte[1024 * 1024]);
+        }
+        store.write(Write.put("owned", bytes("")).ownedBy(store.openSession()));
+        store.delete("large/0");
+        for (int i = 0; i < 20; i++) {
+            store.put("small/" + i, bytes("" + i));
+        }
+        // The first server has then stored the last write, but perhaps not that it is committed.
+        stop(2);
+        store.put("last", bytes("7"));
+        final List<Entry> expected =
+                store.list("").stream().filter(entry -> entry.owner().isEmpty()).toList();
+        cluster.crash(1);
+        stop(1);
+
+        new DirectoryBackup(directoryOf(1), name).writeTo(directory.resolve("backup"));
+
+        cluster.restart(1);
+        loseDirectories(ALL);
+        open(2).admin().restore(directory.resolve("backup"));
+        assertEquals(expected, open(3).list("").entries());
     }
 }

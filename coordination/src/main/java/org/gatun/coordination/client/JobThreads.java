@@ -79,6 +79,7 @@ public final class JobThreads {
     /** A job that has called {@link System#exit} has stopped too, although its thread lives until the JVM halts. */
     private static boolean isRunning(final Thread thread) {
         return thread.isAlive()
-                && Stream.of(thread.getStackTrace()).noneMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
+                && Stream.of(thread.getStackTrace())
+                        .noneMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
     }
 }

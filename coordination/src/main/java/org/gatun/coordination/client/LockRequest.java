@@ -1,7 +1,6 @@
 package org.gatun.coordination.client;
 
 import java.util.concurrent.CompletableFuture;
-import org.gatun.coordination.client.PendingCalls.Pending;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.Request;
 import org.gatun.coordination.wire.Request.Op;

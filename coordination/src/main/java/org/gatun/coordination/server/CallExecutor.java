@@ -180,10 +180,12 @@ final class CallExecutor {
         try {
             while (true) {
                 machine.queries.awaitDue();
-                replica.readLocal(() -> {
-                    machine.evaluateQueries();
-                    return true;
-                }, ChronoUnit.FOREVER.getDuration());
+                replica.readLocal(
+                        () -> {
+                            machine.evaluateQueries();
+                            return true;
+                        },
+                        ChronoUnit.FOREVER.getDuration());
             }
         } catch (final InterruptedException e) {
             // The server is closed.
