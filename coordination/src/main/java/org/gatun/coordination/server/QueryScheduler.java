@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -102,7 +103,7 @@ final class QueryScheduler {
             String bound = change.key();
             for (String found = waiting.floorKey(bound); found != null; found = waiting.floorKey(bound)) {
                 if (bound.startsWith(found)) {
-                    makeDue(waiting.remove(found), revision);
+                    makeDue(Objects.requireNonNull(waiting.remove(found)), revision);
                 }
                 bound = commonPrefix(bound, found);
             }
