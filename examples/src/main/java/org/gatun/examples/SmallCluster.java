@@ -21,6 +21,7 @@ public final class SmallCluster {
                 .node(1, "127.0.0.1")
                 .node(2, "127.0.0.2")
                 .self(node)
+                .shortTimeouts()
                 .start();
     }
 
