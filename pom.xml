@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.gatun</groupId>
   <artifactId>gatun</artifactId>
-  <version>1.0.0</version>
+  <version>1.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Gatun</name>
   <description>The Corosync Cluster Engine in Java: membership, quorum and totally ordered messaging</description>
@@ -261,7 +261,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Measures each module's unit test coverage: target/site/jacoco/index.html. Optional, as the agent disturbs allocation tests. -->
+      <!-- Measures the coverage of the unit tests, which src/test/pom.xml reports. Optional, as the agent disturbs allocation tests. -->
       <id>coverage</id>
       <build>
         <plugins>
@@ -274,12 +274,6 @@
                 <id>agent</id>
                 <goals><goal>prepare-agent</goal></goals>
                 <configuration><propertyName>jacoco.agent</propertyName><includes><include>org.gatun.*</include></includes></configuration>
-              </execution>
-              <execution>
-                <id>report</id>
-                <phase>test</phase>
-                <goals><goal>report</goal></goals>
-                <configuration><excludes><exclude>**/generated/**</exclude></excludes></configuration>
               </execution>
             </executions>
           </plugin>

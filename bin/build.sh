@@ -3,8 +3,11 @@
 . "$root/bin/jdk.sh"
 # Suppress JVM warnings about Maven's own libraries, and the ANSI colour codes that one of them always appends.
 export MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Djansi.noreset=true"
-need_maven() {
-  command -v mvn >/dev/null || { echo "gatun: Maven not found: install the package maven" >&2; return 2; }
+# Sets $maven to the installed Maven if that is 3.8 or later, and otherwise to the wrapper, which downloads one.
+find_maven() {
+  local version
+  version=$(mvn -B --version 2>/dev/null | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p') || true
+  if printf '%s\n' 3.8 "$version" | sort -CV; then maven=mvn; else maven=$root/mvnw; fi
 }
 # is_stale STAMP PATH…: succeeds if a source, build file or directory is newer than STAMP. Directories reveal deleted files.
 is_stale() {
@@ -29,7 +32,7 @@ build_if_stale() {
   local stamp=$1 module=$2 arguments=$3
   shift 3
   is_stale "$stamp" "$@" || return 0
-  need_maven
+  find_maven
   (
     # Lock, so that concurrent commands build only once.
     mkdir -p "$root/target"
@@ -40,7 +43,7 @@ build_if_stale() {
     started=$(date +%s.%N)
     cd "$root"
     set -o pipefail
-    if ! mvn -B -ntp -Dstyle.color=never -pl "$module" -am $arguments 2>&1 9>&- | report_progress target/build.log; then
+    if ! "$maven" -B -ntp -Dstyle.color=never -pl "$module" -am $arguments 2>&1 9>&- | report_progress target/build.log; then
       grep -v '^\[INFO\]' target/build.log >&2
       echo "gatun: the build failed; see target/build.log for Maven's output" >&2
       exit 1

@@ -5,7 +5,7 @@
   <!-- It has no parent, whose dependencyManagement would replace the versions of the importing project. -->
   <groupId>org.gatun</groupId>
   <artifactId>gatun-bom</artifactId>
-  <version>1.0.0</version>
+  <version>1.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>gatun-bom</name>
   <description>The versions of Gatun's artifacts, for import into dependencyManagement</description>

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>1.0.0</version><relativePath>../../pom.xml</relativePath></parent>
+  <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>1.0.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>gatun-system-tests</artifactId>
   <dependencies>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-tools</artifactId><version>${project.version}</version></dependency>
@@ -98,6 +98,37 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- Writes one report for all modules, because many tests are in another module than the code that they cover. -->
+      <id>coverage</id>
+      <!-- The report has the direct dependencies only. -->
+      <dependencies>
+        <dependency><groupId>org.gatun</groupId><artifactId>gatun-ipc-shm</artifactId><version>${project.version}</version></dependency>
+        <dependency><groupId>org.gatun</groupId><artifactId>gatun-replica</artifactId><version>${project.version}</version></dependency>
+        <dependency><groupId>org.gatun</groupId><artifactId>gatun-coordination</artifactId><version>${project.version}</version></dependency>
+        <dependency><groupId>org.gatun</groupId><artifactId>gatun-testkit</artifactId><version>${project.version}</version></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals><goal>report-aggregate</goal></goals>
+                <configuration>
+                  <title>Gatun</title>
+                  <outputDirectory>${project.basedir}/../../target/coverage</outputDirectory>
+                  <excludes><exclude>**/generated/**</exclude></excludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- JUnit cannot scale the @Timeout of a test, which would end it before a lengthened wait has. -->
       <id>timeout-factor</id>

@@ -71,10 +71,19 @@ record GatunBuild(String name, Path image, String classPath) {
 
     /** Installs nothing in the local Maven repository. The build yields the CPUs to the tests that run beside it. */
     private static void build(final Path tree) {
-        final String maven = "cd \"$0\" && . bin/jdk.sh && exec nice -n 10 mvn -B -ntp -q -Dstyle.color=never"
+        final String maven = "root=$1 && . \"$1/bin/build.sh\" && find_maven && cd \"$0\""
+                + " && exec nice -n 10 \"$maven\" -B -ntp -q -Dstyle.color=never"
                 + " -pl tools -am -Dmaven.test.skip=true package"
                 + " dependency:build-classpath -Dmdep.outputFile=" + CLASS_PATH_FILE;
-        CommandRunner.run(List.of("bash", "-c", maven, tree.toString()), "", BUILD_TIMEOUT)
+        CommandRunner.run(
+                        List.of(
+                                "bash",
+                                "-c",
+                                maven,
+                                tree.toString(),
+                                CheckoutPaths.root().toString()),
+                        "",
+                        BUILD_TIMEOUT)
                 .orThrow();
     }
 }

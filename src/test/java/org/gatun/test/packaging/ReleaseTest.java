@@ -65,13 +65,15 @@ class ReleaseTest {
         </project>
         """;
 
-    private static String version;
+    /** That of the tag, and not of the POM. */
+    private static final String VERSION = "1.2.3";
+
     /** The published artifacts, except for the BOM. */
     private static List<String> libraries;
 
     @BeforeAll
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    static void build() throws IOException, XPathExpressionException {
+    static void build() throws IOException {
         TestPrerequisite.require(
                 TestPrerequisite.ROOT,
                 TestPrerequisite.NAMESPACES,
@@ -85,9 +87,9 @@ class ReleaseTest {
             tar -C "$0" -c --exclude=target --exclude=.git . | tar -C checkout -x
             cd checkout; git init -q; git add -A
             git -c user.name=Test -c user.email=test@example.org -c commit.gpgSign=false commit -qm test
+            git tag v1.2.3-rc1; git tag v1.2.3
             bin/release --url="$url" --name="$name" --email=maintainer@example.org --key=key@example.org
             """);
-        version = xpath(CheckoutPaths.root().resolve("pom.xml"), "version");
         libraries = run("ls \"$release/maven/org/gatun\" | grep -vx gatun-bom")
                 .lines()
                 .toList();
@@ -143,7 +145,7 @@ class ReleaseTest {
     /** The rebuild has no key, and another path, time, time zone, locale and umask. One file is altered as a control. */
     @Test
     void shouldReproduceEveryFileExceptAnAlteredOne() {
-        final String altered = "gatun-" + version + "-linux-*.cdx.json";
+        final String altered = "gatun-" + VERSION + "-linux-*.cdx.json";
         final CommandRunner.Result result = attempt("""
             cp -R "$release" altered; echo >>$(echo altered/%s)
             umask 077; git clone -q checkout clone
@@ -164,7 +166,7 @@ class ReleaseTest {
 
     @Test
     void shouldDescribeThePackagesForDpkgAndRpm() {
-        final String expected = "%s %s <maintainer@example.org> %s".formatted(version.replace('-', '~'), NAME, URL);
+        final String expected = "%s %s <maintainer@example.org> %s".formatted(VERSION.replace('-', '~'), NAME, URL);
         assertEquals(
                 expected, run("dpkg-deb -W --showformat='${Version} ${Maintainer} ${Homepage}' \"$release\"/*.deb"));
         assertEquals(expected, run("rpm -qp --qf '%{VERSION} %{PACKAGER} %{URL}' \"$release\"/*.rpm"));
@@ -192,7 +194,7 @@ class ReleaseTest {
         for (final String name : poms) {
             final Path pom = Path.of(name);
             assertEquals("org.gatun", xpath(pom, "groupId"), name);
-            assertEquals(version, xpath(pom, "version"), name);
+            assertEquals(VERSION, xpath(pom, "version"), name);
             assertEquals(URL, xpath(pom, "url"), name);
             assertEquals(URL, xpath(pom, "scm/url"), name);
             assertEquals("scm:git:" + URL, xpath(pom, "scm/connection"), name);
@@ -221,7 +223,7 @@ class ReleaseTest {
                 .collect(Collectors.joining());
         Files.writeString(
                 Files.createDirectories(DIRECTORY.resolve("consumer")).resolve("pom.xml"),
-                CONSUMER.formatted(RELEASE.resolve("maven").toUri(), version, dependencies));
+                CONSUMER.formatted(RELEASE.resolve("maven").toUri(), VERSION, dependencies));
         final String output = run("""
             cd consumer; mkdir -p .mvn src repository/org; cp -R "$0/examples/src/main" src
             shopt -s extglob nullglob
