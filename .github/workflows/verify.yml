@@ -9,7 +9,7 @@ permissions:
   contents: read
 
 jobs:
-  # The README's command, as an ordinary user without C corosync. Arm is not a supported platform yet.
+  # The README's command, as an ordinary user without C corosync. Arm has run only in emulated guests so far, so its result is advisory.
   default:
     strategy:
       matrix:
