@@ -87,6 +87,7 @@ class ImageTest {
                 .orThrow()
                 .output();
         assertTrue(version.startsWith("gatun "), version);
+        assertTrue(version.contains("\nJava runtime " + Runtime.version()), version);
     }
 
     @Test

@@ -149,11 +149,12 @@ public final class GatunCommand {
     }
 
     private static String version() {
-        return "gatun " + DaemonOptions.version();
+        return "gatun " + DaemonOptions.version() + "\nJava runtime " + Runtime.version() + " ("
+                + System.getProperty("java.vendor") + ")";
     }
 
     /** The {@code gatun version} command. */
-    @Command(name = "version", description = "Prints the version.")
+    @Command(name = "version", description = "Prints the versions of Gatun and of its bundled Java runtime.")
     static final class VersionCommand implements Runnable {
         @Override
         public void run() {
