@@ -243,7 +243,6 @@
                       -Xep:MissingSummary:OFF <!-- Style. -->
                       -Xep:MustBeClosedChecker:OFF <!-- Most arenas outlive the method that opens them. -->
                       -Xep:NonApiType:OFF <!-- Style. -->
-                      -Xep:OperatorPrecedence:OFF <!-- Style. -->
                       -Xep:ReachabilityFenceUsage:OFF <!-- A fence after a downcall needs no finally block: nothing uses the memory after a throw. -->
                       -Xep:RedundantControlFlow:OFF <!-- Style: "continue" marks a block that is empty on purpose. -->
                       -Xep:ReferenceEquality:OFF <!-- Connections, links and buffers are compared by identity on purpose. -->

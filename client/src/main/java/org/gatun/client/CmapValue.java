@@ -25,7 +25,9 @@ public final class CmapValue {
      * @return the value, or {@code null} if the length does not match the type
      */
     static @Nullable CmapValue of(final @Nullable CmapType type, final byte[] bytes) {
-        return type == null || type.length() != 0 && type.length() != bytes.length ? null : new CmapValue(type, bytes);
+        return type == null || (type.length() != 0 && type.length() != bytes.length)
+                ? null
+                : new CmapValue(type, bytes);
     }
 
     /**
@@ -99,7 +101,7 @@ public final class CmapValue {
         }
         long value = 0;
         for (int i = bytes.length - 1; i >= 0; i--) {
-            value = value << 8 | bytes[i] & 0xff;
+            value = value << 8 | (bytes[i] & 0xff);
         }
         final int unused = 64 - 8 * bytes.length;
         return type.isSigned() ? value << unused >> unused : value;

@@ -196,7 +196,7 @@ final class EventLoop {
                 closeIfEngineTerminated();
             }
             final long remainingNs = deadlineNs - System.nanoTime();
-            if (isClosed || events > 0 && !hasThread || isDone.getAsBoolean() || remainingNs <= 0) {
+            if (isClosed || (events > 0 && !hasThread) || isDone.getAsBoolean() || remainingNs <= 0) {
                 return events;
             }
             if (events == 0) {

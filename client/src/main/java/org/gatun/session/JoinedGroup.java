@@ -398,7 +398,7 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
         final Cpg group = connection();
         final boolean isConfirmedQuorate = group != null
                 && isReady()
-                && (isInListener() || group.isConnected() && quorum.isStillQuorate(viewRing));
+                && (isInListener() || (group.isConnected() && quorum.isStillQuorate(viewRing)));
         return reported.isQuorate() && !isConfirmedQuorate ? withQuorum(reported, false) : reported;
     }
 

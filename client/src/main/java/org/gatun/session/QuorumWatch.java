@@ -138,7 +138,7 @@ class QuorumWatch extends Subscription<Quorum> implements QuorumListener {
     private boolean isDecided(final RingId targetRing) {
         return quorumByRing.containsKey(targetRing)
                 || quorumByRing.containsKey(RingId.NONE)
-                || ring != null && ring.sequence() > targetRing.sequence();
+                || (ring != null && ring.sequence() > targetRing.sequence());
     }
 
     /** Waits briefly for a ring's votes to be counted. Call only on the loop thread. */

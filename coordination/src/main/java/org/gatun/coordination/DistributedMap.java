@@ -59,7 +59,7 @@ public final class DistributedMap<V> {
             final String owner = current.map(entry -> entry.stored.session()).orElse("");
             final Write write =
                     next.map(value -> putting(key, value).ownedBy(owner)).orElseGet(() -> Write.delete(prefix + key));
-            if (current.isEmpty() && next.isEmpty()
+            if ((current.isEmpty() && next.isEmpty())
                     || store.write(write.ifRevision(current.map(Entry::revision).orElse(0L))) != 0) {
                 return next;
             }

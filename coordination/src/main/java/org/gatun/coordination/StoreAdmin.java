@@ -97,8 +97,8 @@ public final class StoreAdmin {
             final Set<Integer> voters =
                     servers.stream().flatMap(server -> server.voters.stream()).collect(Collectors.toSet());
             if (System.nanoTime() - deadlineNs >= 0
-                    || !voters.isEmpty()
-                            && servers.stream().map(Server::nodeId).toList().containsAll(voters)) {
+                    || (!voters.isEmpty()
+                            && servers.stream().map(Server::nodeId).toList().containsAll(voters))) {
                 return servers;
             }
         }

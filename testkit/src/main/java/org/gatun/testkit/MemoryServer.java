@@ -277,7 +277,7 @@ final class MemoryServer implements ClientServer {
             if (killed.contains(pid)) {
                 return exited.contains(pid);
             }
-            return isClosed || accepted == PENDING || flowControl == 0 && !requests.isEmpty();
+            return isClosed || accepted == PENDING || (flowControl == 0 && !requests.isEmpty());
         }
 
         private boolean isReadable() {

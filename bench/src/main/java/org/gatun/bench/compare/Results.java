@@ -108,8 +108,8 @@ record Results(String conditions, List<Run> runs) {
         for (final String row : rows()) {
             for (final Metric metric : of(row).metrics()) {
                 final double ratio = of(row).ratioToCorosync(Contender.GATUN, metric);
-                if (metric.kind == Metric.Kind.LATENCY && !(ratio <= 1)
-                        || metric.kind == Metric.Kind.THROUGHPUT && !(ratio >= 1)) {
+                if ((metric.kind == Metric.Kind.LATENCY && !(ratio <= 1))
+                        || (metric.kind == Metric.Kind.THROUGHPUT && !(ratio >= 1))) {
                     missed.add(row + ", " + metric + ": ratio=" + number(ratio));
                 }
             }

@@ -84,8 +84,8 @@ public final class PendingCalls {
     @Nullable
     Call poll(final long client, final Position seen) {
         if (unsent.isEmpty()
-                || sentBytes >= WRITE_WINDOW_BYTES
-                        && unsent.firstEntry().getValue().request.windowBytes() > 0) {
+                || (sentBytes >= WRITE_WINDOW_BYTES
+                        && unsent.firstEntry().getValue().request.windowBytes() > 0)) {
             return null;
         }
         final Pending call = unsent.pollFirstEntry().getValue();

@@ -94,7 +94,7 @@ public final class ServerSelector {
         final int localNode = mailbox.self().nodeId();
         return current == null
                 || isSilent()
-                || backoff == 1 && server.nodeId() == localNode && current.nodeId() != localNode;
+                || (backoff == 1 && server.nodeId() == localNode && current.nodeId() != localNode);
     }
 
     /** Also called without servers after a change of the ring, which may have lost a probe. */

@@ -170,7 +170,7 @@ final class KeySpace {
             final Map.Entry<String, KeyValue> now = entries.ceilingEntry(from);
             final Map.Entry<String, KeyValue> then = past.ceilingEntry(from);
             final Map.Entry<String, KeyValue> next =
-                    then == null || now != null && now.getKey().compareTo(then.getKey()) < 0 ? now : then;
+                    then == null || (now != null && now.getKey().compareTo(then.getKey()) < 0) ? now : then;
             if (next == null || !next.getKey().startsWith(prefix)) {
                 return Reply.of(revision, page);
             }

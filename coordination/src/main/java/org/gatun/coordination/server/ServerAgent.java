@@ -243,7 +243,7 @@ public final class ServerAgent implements Mailbox.Listener {
             connection.respond(new Response(call.number(), position, explain(reply)), request.kind() == Kind.URGENT);
         });
         // A client limits its commands itself, and needs its ping to detect a silent server.
-        if (!hasCapacity && (request.kind() == Kind.WAIT || request.kind() == Kind.READ && request.op() != Op.PING)) {
+        if (!hasCapacity && (request.kind() == Kind.WAIT || (request.kind() == Kind.READ && request.op() != Op.PING))) {
             future.complete(Reply.failure(
                     Status.FAILED, "this client has more than " + ClientConnection.MAX_CALLS + " calls and watches"));
         } else if (request.kind() == Kind.ADMIN) {

@@ -122,7 +122,7 @@ public record Request(Op op, String key, long argument, String session, byte[] v
 
     /** Returns whether the condition of a write holds, given the revision of its key or 0. */
     public boolean accepts(final long revision) {
-        return argument == ANY || argument == revision || argument == PRESENT && revision != 0;
+        return argument == ANY || argument == revision || (argument == PRESENT && revision != 0);
     }
 
     public Kind kind() {

@@ -53,8 +53,9 @@ record LocalNodeFinder(HostResolver host, List<NodeEntry> nodes) {
     /** Returns the first node whose name or address on link 0 matches. */
     private Optional<NodeEntry> first(final Predicate<String> matches) {
         return nodes.stream()
-                .filter(node -> node.name() != null && matches.test(node.name())
-                        || node.isOnLink(0) && matches.test(node.ringAddresses().getFirst()))
+                .filter(node -> (node.name() != null && matches.test(node.name()))
+                        || (node.isOnLink(0)
+                                && matches.test(node.ringAddresses().getFirst())))
                 .findFirst();
     }
 

@@ -131,7 +131,8 @@ public final class ClientRequestDispatcher {
             flowControl.evaluate();
             if (reserved < 0 || entry == null || length < entry.minimumLength()) {
                 reject(entry, session, CsError.INVALID_PARAM);
-            } else if (entry.flowControlled() && (reserved == 0 && entry.hasResponse() || synchroniser.inProgress())) {
+            } else if (entry.flowControlled()
+                    && ((reserved == 0 && entry.hasResponse()) || synchroniser.inProgress())) {
                 reject(entry, session, CsError.TRY_AGAIN);
             } else {
                 // A request without a response cannot be retried, so it is queued beyond the send queue's capacity.

@@ -148,7 +148,7 @@ public final class EventSequencer {
             client.isInformed = true;
             manager.loaded().forEach(service -> service.reportQuorumLoss(session.pid()));
         }
-        if (client == null || client.waiting.isEmpty() && admit(session.pid(), client, kind, isMinority, false)) {
+        if (client == null || (client.waiting.isEmpty() && admit(session.pid(), client, kind, isMinority, false))) {
             session.event(head, 0, headLength, body, offset, length);
             return;
         }
@@ -178,8 +178,8 @@ public final class EventSequencer {
     /** Returns whether an event may be sent now, and if so records that it is. */
     private boolean admit(
             final int pid, final Client client, final Kind kind, final boolean isMinority, final boolean isOverdue) {
-        if (kind == Kind.MESSAGE && client.mayHaveUnreadQuorum && hasUnread(pid, Service::reportsQuorum)
-                || !isMinority && client.mayHaveUnreadMinority && hasUnread(pid, Service::deliversMessages)) {
+        if ((kind == Kind.MESSAGE && client.mayHaveUnreadQuorum && hasUnread(pid, Service::reportsQuorum))
+                || (!isMinority && client.mayHaveUnreadMinority && hasUnread(pid, Service::deliversMessages))) {
             if (!isOverdue) {
                 return false;
             }
@@ -187,7 +187,7 @@ public final class EventSequencer {
                     "A client has not read its events since this node was cut off, and may misjudge its last writes: pid={}",
                     pid);
         }
-        client.mayHaveUnreadQuorum = kind == Kind.QUORUM || kind == Kind.VIEW && client.mayHaveUnreadQuorum;
+        client.mayHaveUnreadQuorum = kind == Kind.QUORUM || (kind == Kind.VIEW && client.mayHaveUnreadQuorum);
         client.isTracking |= kind == Kind.QUORUM;
         // A process that only queries may still be in the callback of its last message, until it has read the next
         // event.
@@ -210,7 +210,7 @@ public final class EventSequencer {
             }
         });
         clients.values().removeIf(client -> !isInMinority && client.waiting.isEmpty() && !client.mayHaveUnreadMinority);
-        if (waitingBytes > 0 || !isInMinority && !clients.isEmpty()) {
+        if (waitingBytes > 0 || (!isInMinority && !clients.isEmpty())) {
             timer.start(POLL_NS);
         }
     }

@@ -283,7 +283,7 @@ public final class IpcClient implements AutoCloseable {
             if (length != -LinuxAbi.ETIMEDOUT && length != -LinuxAbi.EAGAIN) {
                 return checkBroken(length);
             }
-            if (deadline != null && deadline.isExpired() || channels.isPeerClosed()) {
+            if ((deadline != null && deadline.isExpired()) || channels.isPeerClosed()) {
                 return checkBroken(-LinuxAbi.ENOTCONN);
             }
         }

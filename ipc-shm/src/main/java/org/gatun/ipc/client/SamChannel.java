@@ -120,7 +120,7 @@ public final class SamChannel implements AutoCloseable {
         for (long at = start; at < message.byteSize(); ) {
             final long length = Math.min(message.byteSize() - at, BUFFER_SIZE);
             final long rc = isClosed ? 0 : Sockets.recv(socket, input, 0, length, 0);
-            if (rc == 0 || rc < 0 && rc != -LinuxAbi.EINTR) {
+            if (rc == 0 || (rc < 0 && rc != -LinuxAbi.EINTR)) {
                 return false;
             }
             if (rc > 0) {

@@ -70,7 +70,7 @@ public final class MailboxMessages {
 
     /** Returns the pid with which a mailbox joins. The real one would allow a process only one mailbox in a group. */
     public static int pid(final long incarnation) {
-        return FIRST_PID | (int) (incarnation >>> Integer.SIZE) & FIRST_PID - 1;
+        return FIRST_PID | ((int) (incarnation >>> Integer.SIZE) & FIRST_PID - 1);
     }
 
     /** Returns whether a group member with this pid and incarnation is a mailbox. */

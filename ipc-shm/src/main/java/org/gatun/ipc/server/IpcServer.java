@@ -223,7 +223,7 @@ public final class IpcServer implements AutoCloseable {
      * @return {@code nowNs} if work is pending, or {@link Long#MAX_VALUE} if nothing is scheduled
      */
     public long nextDeadlineNs(final long nowNs) {
-        if (!wakes.isEmpty() || hasDeferredWork && isDue(nowNs)) {
+        if (!wakes.isEmpty() || (hasDeferredWork && isDue(nowNs))) {
             return nowNs;
         }
         if (hasDeferredWork) {

@@ -40,7 +40,7 @@ public final class UserQuota {
      */
     public boolean tryAcquire(final int uid, final long amount) {
         final long held = users.getOrDefault(uid, 0L);
-        if (amount > total - used || uid != 0 && !isFair(held, amount, total - used, reserve(total))) {
+        if (amount > total - used || (uid != 0 && !isFair(held, amount, total - used, reserve(total)))) {
             return false;
         }
         users.put(uid, held + amount);

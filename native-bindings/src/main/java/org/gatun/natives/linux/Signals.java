@@ -69,7 +69,7 @@ public final class Signals {
         HANDLERS[signal] = handler;
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment mask = arena.allocate(LinuxAbi.SIZEOF_SIGSET_T, Long.BYTES);
-            mask.set(ValueLayout.JAVA_LONG, 0, 1L << signal - 1);
+            mask.set(ValueLayout.JAVA_LONG, 0, 1L << (signal - 1));
             Errno.check(
                     "sigprocmask", Libc.result((int) SIGPROCMASK.call(LinuxAbi.SIG_UNBLOCK, Libc.address(mask), 0)));
         }

@@ -249,7 +249,7 @@ public final class SegmentView {
         final long target = address + offset;
         if (!isDirect(offset, length) || !from.isDirect(fromOffset, length)) {
             MemorySegment.copy(from.segment, fromOffset, segment, offset, length);
-        } else if (length > LOOP_COPY_MAX || source < target && target < source + length) {
+        } else if (length > LOOP_COPY_MAX || (source < target && target < source + length)) {
             MemorySegment.copy(ALL, source, ALL, target, length);
         } else {
             copyInLoop(source, target, length);

@@ -181,7 +181,7 @@ final class Election {
             final boolean canContinue = outcome() == Outcome.CONTINUE;
             return !start.has(LogPosition.PRISTINE)
                     && (chosen.outcome() == Outcome.CONTINUE
-                            ? weight() >= chosen.weight() || canContinue && start.directory() < 0
+                            ? weight() >= chosen.weight() || (canContinue && start.directory() < 0)
                             : canContinue);
         }
 

@@ -189,7 +189,7 @@ final class EpochState {
     void onTick() {
         // A vote may have waited for the clock.
         sync();
-        if (stable > announced || stable >= 0 && context.outcomes.lastIndex() > announcedIndex) {
+        if (stable > announced || (stable >= 0 && context.outcomes.lastIndex() > announcedIndex)) {
             announce();
         }
     }

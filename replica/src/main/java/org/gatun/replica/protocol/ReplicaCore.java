@@ -210,7 +210,7 @@ public final class ReplicaCore {
     /** Starts the election that begins or ends the joint epoch of a change. */
     private void changeVotersIfDue() {
         if (!(state instanceof final InEpoch ready && ready.step() == Step.READY)
-                || wantedVoters == null && !context.voters().isJoint()) {
+                || (wantedVoters == null && !context.voters().isJoint())) {
             return;
         }
         final EpochState epoch = ready.epoch();

@@ -81,7 +81,7 @@ public final class Transfers {
     /** Handles a CHUNK or a TRANSFER_STATUS, and returns whether a source is working for this replica. */
     public boolean onReply(final byte kind, final ByteBuffer message) {
         final boolean isAlive = receiver.onMessage(kind, message);
-        return receiver.isStuck() && tryNextSource() || isAlive;
+        return (receiver.isStuck() && tryNextSource()) || isAlive;
     }
 
     private void endReceiver() {

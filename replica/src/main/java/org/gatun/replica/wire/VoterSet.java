@@ -102,7 +102,7 @@ public record VoterSet(
         all().forEach(node -> recorded.put(node, present.getOrDefault(node, directoryOf(node))));
         final List<Integer> changed = all().stream()
                 .filter(node -> replaced.contains(node)
-                        || directories.containsKey(node) && directoryOf(node) != recorded.get(node))
+                        || (directories.containsKey(node) && directoryOf(node) != recorded.get(node)))
                 .toList();
         return new VoterSet(nodes, next, changed, recorded);
     }

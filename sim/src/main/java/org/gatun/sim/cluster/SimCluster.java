@@ -228,7 +228,7 @@ public final class SimCluster {
     private boolean isQuorumCorrect(final List<SimHost> side) {
         final int votes = 2 * side.size();
         final boolean quorate =
-                votes > hosts.size() || votes == hosts.size() && plan.autoTieBreaker && side.getFirst().id == 1;
+                votes > hosts.size() || (votes == hosts.size() && plan.autoTieBreaker && side.getFirst().id == 1);
         return side.stream()
                 .map(host -> host.clients.quorum)
                 .allMatch(quorum -> quorum != null

@@ -11,7 +11,7 @@ final class CausalCheck {
     static void check(final TraceEvent event, final CheckReport report) {
         final Message message = event.message;
         if (!event.isFirstDelivery()
-                || message.previousOwn == null && message.prefixSeen == 0
+                || (message.previousOwn == null && message.prefixSeen == 0)
                 || event.configuration == null
                 || event.configuration.regular != message.ring) {
             return;

@@ -103,8 +103,8 @@ final class ClientEventCheck {
             consistent &= expected.remove(left)
                     || view == null
                     || loss.mayHaveMissedJoin(left, event.position)
-                    || change.reason() == CpgMessages.REASON_PROCESS_DOWN
-                            && client.index.trace.isCorosync(client.id.nodeId());
+                    || (change.reason() == CpgMessages.REASON_PROCESS_DOWN
+                            && client.index.trace.isCorosync(client.id.nodeId()));
         }
         for (final ProcessId.Change change : event.joined) {
             final ProcessId joined = change.process();

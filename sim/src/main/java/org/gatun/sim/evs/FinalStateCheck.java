@@ -38,7 +38,7 @@ record FinalStateCheck(TraceIndex index, CheckReport report) {
         report.exercised(EvsProperty.SAFE_INSTALLED, isRegular ? 1 : 0);
         for (final ProcessId id : configuration.members()) {
             final ProcessHistory member = index.process(id);
-            if (member == null || message.deliveryAt(member) == null && !member.failedIn.contains(message.ring)) {
+            if (member == null || (message.deliveryAt(member) == null && !member.failedIn.contains(message.ring))) {
                 report.broken(EvsProperty.SAFE, "not delivered by " + id, message.send, event);
             }
             if (isRegular && (member == null || !member.installations.containsKey(configuration))) {

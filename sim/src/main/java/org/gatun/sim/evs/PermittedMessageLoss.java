@@ -46,13 +46,13 @@ record PermittedMessageLoss(ProcessHistory client) {
             final Function<TraceEvent, List<ProcessId.Change>> list, final ProcessId process, final int to) {
         final int node = process.nodeId();
         return client.trace.isIncomplete(to)
-                || client.index.trace.isCorosync(node)
+                || (client.index.trace.isCorosync(node)
                         && client.index.processes.stream()
                                 .filter(other -> other != client)
                                 .flatMap(other -> other.events.stream())
                                 .anyMatch(event -> event.kind == EventKind.VIEW
                                         && hasProcessChange(list.apply(event), process)
-                                        && mayHaveMissed(node, event, to));
+                                        && mayHaveMissed(node, event, to)));
     }
 
     /** Returns whether the changes include this process, for a reason other than its node going up or down. */

@@ -131,7 +131,7 @@ final class TokenCheck {
         }
         final boolean isAnnounced = grant.time <= event.time;
         report.exercised(EvsProperty.RESERVED, isAnnounced && event.kind == EventKind.SEND ? 1 : 0);
-        if (!grant.ownerOf(event.seq).equals(event.processId) || !isAnnounced && grant.process != event.process) {
+        if (!grant.ownerOf(event.seq).equals(event.processId) || (!isAnnounced && grant.process != event.process)) {
             final String what = "a number was used before it was reserved, or by another node than its owner";
             report.broken(EvsProperty.RESERVED, what, grant, event);
         }
@@ -155,7 +155,7 @@ final class TokenCheck {
         } else if (isAssigned && holding) {
             withToken++;
         }
-        if (visitMax != Integer.MAX_VALUE && (holding || token != null && token.ring == event.configuration)) {
+        if (visitMax != Integer.MAX_VALUE && (holding || (token != null && token.ring == event.configuration))) {
             report.exercised(EvsProperty.WINDOWS);
             if (limitsReserved && packets > visitMax) {
                 report.broken(EvsProperty.WINDOWS, packets + " messages from one visit to the next", token, event);
@@ -198,7 +198,8 @@ final class TokenCheck {
             // The seq of a parked token rises only to a number that is in use.
             final boolean agrees = event.parked
                     ? event.seq == token.seq
-                            || event.seq - token.seq > 0 && event.ring.sentAt(event.ring.positionOf(event.seq)) != null
+                            || (event.seq - token.seq > 0
+                                    && event.ring.sentAt(event.ring.positionOf(event.seq)) != null)
                     : event.seq == assigned;
             final String what = keepsMode
                     ? "the token's seq disagrees with the assigned numbers"

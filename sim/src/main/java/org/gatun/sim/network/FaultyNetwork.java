@@ -144,7 +144,7 @@ public final class FaultyNetwork {
         final Path path = paths[datagram.link()][datagram.from()][datagram.to()];
         final long baseNs = transitNs.applyAsLong(datagram);
         final int lossPercent = subnetLoss.getOrDefault(datagram.toSubnet(), 0);
-        if (baseNs == NEVER || lossPercent > 0 && random.nextInt(PERCENT) < lossPercent) {
+        if (baseNs == NEVER || (lossPercent > 0 && random.nextInt(PERCENT) < lossPercent)) {
             return lose(datagram, nowNs);
         }
         long arrivalNs = nowNs + baseNs;

@@ -128,7 +128,8 @@ public final class ReplayAttacker {
     public List<Datagram> nextLoop(final List<Integer> victims) {
         final int to = ClusterPlan.pick(random, loopTargets);
         return loop.stream()
-                .filter(datagram -> isExitNotice(datagram) || victims.contains(datagram.from()) && victims.contains(to))
+                .filter(datagram ->
+                        isExitNotice(datagram) || (victims.contains(datagram.from()) && victims.contains(to)))
                 .map(datagram -> new Datagram(
                         datagram.link(),
                         loopMode == 0 ? UNLISTED_HOST : loopMode == 1 ? anyNode() : datagram.from(),

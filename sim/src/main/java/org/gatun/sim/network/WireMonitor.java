@@ -65,7 +65,7 @@ public final class WireMonitor {
             return;
         }
         final int type = legacyType(datagram);
-        if (type == NOT_LEGACY || type == DATA && !legacyAllowed) {
+        if (type == NOT_LEGACY || (type == DATA && !legacyAllowed)) {
             throw new AssertionError("node " + datagram.from() + " sends node " + datagram.to()
                     + (type == DATA ? " data in the legacy format" : " a datagram of unknown format"));
         }

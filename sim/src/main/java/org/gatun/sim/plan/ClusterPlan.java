@@ -260,7 +260,7 @@ public final class ClusterPlan implements Cloneable {
      * random numbers.
      */
     public Random random(final int purpose, final int index) {
-        return new Random(((seed * 31 + purpose) * 1009 + index) * 0x9E3779B97F4A7C15L >>> 8);
+        return new Random((((seed * 31 + purpose) * 1009 + index) * 0x9E3779B97F4A7C15L) >>> 8);
     }
 
     public static <T> T pick(final Random random, final List<T> choices) {

@@ -159,7 +159,7 @@ public record RandomScenario(ClusterPlan plan, int steps, boolean corrupts, bool
         final int first = 1 + random.nextInt(plan.nodes() - 1);
         final Map<Boolean, List<SimHost>> sides = cluster.hosts().stream()
                 .collect(Collectors.partitioningBy(
-                        host -> host.id == first || host.id < plan.nodes() && random.nextBoolean()));
+                        host -> host.id == first || (host.id < plan.nodes() && random.nextBoolean())));
         final IntPredicate side = id -> sides.get(true).contains(cluster.host(id));
         final Fault cut = cluster.begin(Fault.ofPaths(
                 FaultKind.CUT, Fault.paths(plan.nodes(), (from, to) -> side.test(from) != side.test(to)), 0, 0));

@@ -261,7 +261,7 @@ public record ReloadScenario(ClusterPlan plan, List<Fault> faults) implements Sc
                 final List<Integer> members,
                 final boolean isQuorate) {
             final boolean isSplit = !members.containsAll(kept) && (isQuorate || !mayReachDeadline);
-            if (kept.contains(node) && (isSplit || keepsQuorum && !isQuorate)) {
+            if (kept.contains(node) && (isSplit || (keepsQuorum && !isQuorate))) {
                 throw new AssertionError("node " + node + " reports the members " + members
                         + (isQuorate ? "" : " without quorum") + " for the nodelist " + nodelist);
             }

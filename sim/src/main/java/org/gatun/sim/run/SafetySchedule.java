@@ -87,7 +87,7 @@ final class SafetySchedule {
         if (special < 2 && plan.encrypted) {
             return List.of(action(FaultKind.FORGERY, 0, cluster.exclusionMs()));
         }
-        if (special == 2 && plan.isKnet() || special == 3 && plan.encrypted) {
+        if ((special == 2 && plan.isKnet()) || (special == 3 && plan.encrypted)) {
             return List.of(action(special == 2 ? FaultKind.RELOAD : FaultKind.KEY_CHANGE, 0, cluster.tokenMs()));
         }
         final int toleratedMs = cluster.tokenMs() - cluster.retransmitMs() - 1;
@@ -238,7 +238,7 @@ final class SafetySchedule {
             final BiPredicate<Integer, Integer> outbound = (from, to) -> rackOf.applyAsInt(from) == rack
                     && (onePeer ? rackOf.applyAsInt(to) == peer : rackOf.applyAsInt(to) != rack);
             final List<Integer> culprits = IntStream.rangeClosed(1, plan.nodes())
-                    .filter(node -> rackOf.applyAsInt(node) == rack || onePeer && rackOf.applyAsInt(node) == peer)
+                    .filter(node -> rackOf.applyAsInt(node) == rack || (onePeer && rackOf.applyAsInt(node) == peer))
                     .boxed()
                     .toList();
             final List<Path> paths = paths((from, to) -> outbound.test(from, to) || outbound.test(to, from));
@@ -410,8 +410,8 @@ final class SafetySchedule {
             case 0, 1 -> from == node || to == node;
             case 2 -> to == node;
             case 3 -> from == node;
-            case 4 -> from == node && (some >> to & 1) != 0 || to == node && (some >> from & 1) != 0;
-            case 5, 6 -> from == node && to == peer || from == peer && to == node;
+            case 4 -> (from == node && (some >> to & 1) != 0) || (to == node && (some >> from & 1) != 0);
+            case 5, 6 -> (from == node && to == peer) || (from == peer && to == node);
             case 7 -> from == node && to == peer;
             default -> (some >> from & 1) != (some >> to & 1);
         });

@@ -184,7 +184,7 @@ public final class SafetyChecker {
         final int skewMs = cluster.holdMs() + cluster.retransmitMs() + SLACK_MS;
         final Fault fault = faults.getFirst();
         final boolean singleCut = faults.size() == 1 && fault.isTotal() && fault.kind() != FaultKind.PAUSE;
-        return isCleanSplit() || cluster.allGatun() && singleCut ? skewMs : skewMs + 2 * cluster.consensusMs();
+        return isCleanSplit() || (cluster.allGatun() && singleCut) ? skewMs : skewMs + 2 * cluster.consensusMs();
     }
 
     /**
@@ -270,7 +270,7 @@ public final class SafetyChecker {
         if (alive.size() == nodes.size()
                 || starved
                 || overflows()
-                || !cluster.allGatun() && faults.stream().anyMatch(SafetyChecker::isDelay)
+                || (!cluster.allGatun() && faults.stream().anyMatch(SafetyChecker::isDelay))
                 || others.size() > 1
                 || !others.stream().allMatch(this::isLastingPartition)) {
             return;
@@ -291,7 +291,7 @@ public final class SafetyChecker {
                 && fault.endMs() >= history.lastRestartMs() + cluster.settlingMs()
                 && faults.stream()
                         .noneMatch(other -> other.kind() == FaultKind.REPLAY
-                                || other.kind() == FaultKind.REPLAY_LOOP && other.size() > 0);
+                                || (other.kind() == FaultKind.REPLAY_LOOP && other.size() > 0));
     }
 
     /**
@@ -301,11 +301,11 @@ public final class SafetyChecker {
     private void checkReload() {
         if (faults.stream().noneMatch(fault -> fault.kind().isReload())
                 || !faults.stream().allMatch(fault -> fault.kind().isReload() || isCondition(fault))
-                || !cluster.allGatun() && faults.stream().anyMatch(fault -> fault.kind() == FaultKind.LOSS)) {
+                || (!cluster.allGatun() && faults.stream().anyMatch(fault -> fault.kind() == FaultKind.LOSS))) {
             return;
         }
         exercised.add(Invariant.HARMLESS_RELOAD);
-        if (!history.views.isEmpty() || !overflows() && history.longestStallMs() > cluster.tokenMs()) {
+        if (!history.views.isEmpty() || (!overflows() && history.longestStallMs() > cluster.tokenMs())) {
             violate(
                     Invariant.HARMLESS_RELOAD,
                     history.views.size() + " views and a stall of " + history.longestStallMs() + " ms");
@@ -367,7 +367,7 @@ public final class SafetyChecker {
                     ? faults.size() > 1 && !fault.kind().leavesRing() && endMs > cluster.settlingMs()
                     : fault.paths().isEmpty()
                             || isShortOutage(fault)
-                            || faults.size() == 1 && fault.kind().isTotal() && fault.link() != Fault.ALL_LINKS;
+                            || (faults.size() == 1 && fault.kind().isTotal() && fault.link() != Fault.ALL_LINKS);
             if (!tolerated) {
                 return;
             }
@@ -468,7 +468,8 @@ public final class SafetyChecker {
 
     /** Returns when the others can know of a stop. Without a notice, that takes a silence of a quarter of consensus. */
     private long noticedMs(final Fault stop) {
-        final boolean isAnnounced = stop.kind().leavesRing() || stop.kind() == FaultKind.KILL && cluster.fastFailover();
+        final boolean isAnnounced =
+                stop.kind().leavesRing() || (stop.kind() == FaultKind.KILL && cluster.fastFailover());
         return stop.startMs() + (isAnnounced ? 0 : cluster.consensusMs() / 4);
     }
 
@@ -519,7 +520,7 @@ public final class SafetyChecker {
                     .filter(view -> view.node() == node && view.timeMs() < fault.endMs())
                     .toList();
             if (views.size() > maxViews(fault)
-                    || fault.isTotal() && !views.isEmpty() && views.getLast().timeMs() > settledMs) {
+                    || (fault.isTotal() && !views.isEmpty() && views.getLast().timeMs() > settledMs)) {
                 violate(
                         Invariant.VIEWS_SETTLE,
                         "node " + node + " installs " + views.size() + " views during the fault, the last"
@@ -569,7 +570,7 @@ public final class SafetyChecker {
      * bound applies to mild loss, and while that node is excluded; {@link #VIEWS_MAX} limits how often it is readmitted.
      */
     private boolean isSlowedByLoss(final Fault fault, final Stall stall) {
-        if (isCondition(fault) || fault.kind() != FaultKind.LOSS && fault.kind() != FaultKind.BURSTS) {
+        if (isCondition(fault) || (fault.kind() != FaultKind.LOSS && fault.kind() != FaultKind.BURSTS)) {
             return false;
         }
         final boolean readmitted = history.views.stream()
@@ -593,11 +594,11 @@ public final class SafetyChecker {
         long untilMs = Long.MAX_VALUE;
         for (final Fault fault : faults) {
             final boolean leaves = fault.kind().leavesRing();
-            final boolean noticed = leaves || fault.kind() == FaultKind.KILL && cluster.fastFailover();
+            final boolean noticed = leaves || (fault.kind() == FaultKind.KILL && cluster.fastFailover());
             final List<Integer> survivors = nodes.stream()
                     .filter(node -> faults.stream().noneMatch(f -> f.stops(node) && f.startMs() <= fault.startMs()))
                     .toList();
-            if (!fault.kind().stopsEngine() || leaves && !isMajority(survivors)) {
+            if (!fault.kind().stopsEngine() || (leaves && !isMajority(survivors))) {
                 untilMs = Math.min(untilMs, fault.startMs());
             } else if (!noticed || !isMajority(survivors)) {
                 untilMs = Math.min(untilMs, fault.startMs() + cluster.tokenMs());
@@ -651,7 +652,7 @@ public final class SafetyChecker {
         if (fault.kind() != FaultKind.KILL
                 || fault.culprits().size() > 1
                 || !cluster.fastFailover()
-                || !cluster.twoNode() && !isMajority(alive)
+                || (!cluster.twoNode() && !isMajority(alive))
                 || fault.endMs() - fault.startMs() < FAILOVER_MS) {
             return;
         }

@@ -220,7 +220,7 @@ final class ReloadPreview {
         final Optional<String> loss = risk.ofReload(then);
         if (loss.isPresent()) {
             findings.add(CheckFinding.error("quorum", loss.get()));
-        } else if (then.quorum() != now.quorum() || !findings.isEmpty() && then.votes() != now.votes()) {
+        } else if (then.quorum() != now.quorum() || (!findings.isEmpty() && then.votes() != now.votes())) {
             findings.add(CheckFinding.note(
                     "quorum",
                     "needs " + then.quorum() + " votes instead of " + now.quorum()

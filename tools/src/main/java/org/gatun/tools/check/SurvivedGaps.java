@@ -53,9 +53,9 @@ public record SurvivedGaps(long longestMs, long longestStallMs, long observedMs)
     public static long recordedStallMs(final List<JournalEntry> entries) {
         return entries.stream()
                 .filter(entry -> entry.kind() == JournalEntry.Kind.STALL
-                        || entry.kind() == JournalEntry.Kind.FORMED
+                        || (entry.kind() == JournalEntry.Kind.FORMED
                                 && entry.left().isEmpty()
-                                && !entry.has(JournalField.JOINED))
+                                && !entry.has(JournalField.JOINED)))
                 .mapToLong(entry -> entry.number(JournalField.STOPPED))
                 .max()
                 .orElse(0);

@@ -92,7 +92,7 @@ final class QuorumToolConnections implements AutoCloseable, QuorumListener {
         state = null;
         while (state == null) {
             final int rc = quorum.dispatch(maxEvents, timeoutMs);
-            if (state == null && (rc < 0 || rc == 0 && timeoutMs >= 0)) {
+            if (state == null && (rc < 0 || (rc == 0 && timeoutMs >= 0))) {
                 ToolFailure.check(rc == 0 ? CsError.TIMEOUT : CsError.of(-rc), "Unable to dispatch quorum status: ");
             }
         }

@@ -224,7 +224,7 @@ final class SamInstance {
 
     /** Determines the outcome of the finished run and sets the final state of its cmap keys. */
     Outcome finish() {
-        final boolean isFailure = isFailed || state == State.STARTED && !isShuttingDown;
+        final boolean isFailure = isFailed || (state == State.STARTED && !isShuttingDown);
         final Outcome outcome =
                 !isFailure ? Outcome.END : policy.isRestart() && !isFailed ? Outcome.RESTART : Outcome.FAILURE;
         if (quorum != null) {

@@ -111,7 +111,7 @@ final class Outage {
         final Set<Integer> best = first.survivors();
         final List<Observation> later = new ArrayList<>();
         for (final Observation one : losers) {
-            if (one == first || !first.serves() && one.recovery().ring.equals(first.recovery().ring)) {
+            if (one == first || (!first.serves() && one.recovery().ring.equals(first.recovery().ring))) {
                 best.addAll(one.survivors());
             } else {
                 later.add(one);

@@ -66,7 +66,7 @@ public enum ConfigValueType {
 
     /** Returns the maximum value of an integer type. For {@link #U64} this is -1, the bit pattern of 2^64-1. */
     public long max() {
-        return signed ? ~min() : length == 8 ? -1L : (1L << length * 8) - 1;
+        return signed ? ~min() : length == 8 ? -1L : (1L << (length * 8)) - 1;
     }
 
     /** Returns the type with the given code, or {@code null} if there is none. */

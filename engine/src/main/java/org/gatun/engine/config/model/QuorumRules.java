@@ -144,7 +144,8 @@ final class QuorumRules {
 
     private Votes resolveVotes() {
         int deviceVotes = hasDevice ? (int) keys.getU32(DEVICE_VOTES, Votes.UNDEFINED) : 0;
-        long expected = configuredExpected == 0 || isTracking && !nodes.isEmpty() ? nodelistVotes : configuredExpected;
+        long expected =
+                configuredExpected == 0 || (isTracking && !nodes.isEmpty()) ? nodelistVotes : configuredExpected;
         if (hasDevice) {
             disableDeviceIf(lastManStanding, LAST_MAN_STANDING, "cannot be combined with a quorum device");
             disableDeviceIf(tieBreaker.isOn(), TIE_BREAKER, "cannot be combined with a quorum device");
@@ -188,7 +189,7 @@ final class QuorumRules {
             report(NOTE, EXPECTED_VOTES, "has no effect with expected_votes_tracking or allow_downscale");
         } else if (configuredExpected != 0 && expected < total) {
             report(WARNING, EXPECTED_VOTES, comparison + "two partitions can both be quorate after a start or reload");
-        } else if (expected > total && (waitForAll || quorum > total && !twoNode)) {
+        } else if (expected > total && (waitForAll || (quorum > total && !twoNode))) {
             report(WARNING, EXPECTED_VOTES, comparison + "the cluster does not become quorate after a start");
         }
         if (quorum > QuorumSettings.QUORUM_MAX) {

@@ -98,7 +98,7 @@ final class ConfigParser {
     }
 
     private Item key(final String section, final String content, final int colon) throws ConfigurationException {
-        check(colon > 0 || content.length() > 1 && isBlank(content.charAt(1)), "Key has no name before its colon");
+        check(colon > 0 || (content.length() > 1 && isBlank(content.charAt(1))), "Key has no name before its colon");
         // A line that begins with a colon and a blank names the key ":", as in corosync.
         final String name = colon == 0 ? ":" : name(content.substring(0, colon));
         final byte[] value = trim(content.substring(colon + 1)).getBytes(StandardCharsets.ISO_8859_1);

@@ -37,7 +37,7 @@ final class SystemdReadyNotifier implements Agent {
 
     @Override
     public int doWork(final long nowNs) {
-        if (!due || retrying && retryNs - nowNs > 0) {
+        if (!due || (retrying && retryNs - nowNs > 0)) {
             return 0;
         }
         final int result = systemd.getAsInt();

@@ -72,7 +72,7 @@ final class JournalBuffer {
     }
 
     private Topic topic(final JournalEntry entry) {
-        final boolean isOutage = hasLostQuorum || entry.denies(QUORUM) && entry.affirms(WAS);
+        final boolean isOutage = hasLostQuorum || (entry.denies(QUORUM) && entry.affirms(WAS));
         hasLostQuorum = isOutage && (!entry.has(QUORUM) || entry.denies(QUORUM));
         final boolean isFault = entry.has(MISSING) || entry.has(EXITED) || entry.kind() == Kind.CRASH;
         return switch (entry.kind()) {

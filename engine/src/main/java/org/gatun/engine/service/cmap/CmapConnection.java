@@ -51,7 +51,7 @@ final class CmapConnection {
     /** Returns a new handle that, in practice, is unique for this client. */
     long newHandle() {
         final long check = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-        return check << 32 | lastIndex++ & 0xffff_ffffL;
+        return check << 32 | (lastIndex++ & 0xffff_ffffL);
     }
 
     /** Returns the value of a key, or {@code null} if the key does not exist. */

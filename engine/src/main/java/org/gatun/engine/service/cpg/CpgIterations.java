@@ -62,7 +62,7 @@ final class CpgIterations {
         if (fits) {
             // The random part makes it unlikely that a stale handle from an earlier connection matches a live one.
             final long check = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-            final long handle = check << 32 | lastIndex++ & 0xffff_ffffL;
+            final long handle = check << 32 | (lastIndex++ & 0xffff_ffffL);
             iterations.put(handle, iteration);
             writer.putLong(CpgMessages.ITERATION_HANDLE, handle);
         }

@@ -245,7 +245,7 @@ final class QuorumCalculator {
                         .collect(Collectors.toUnmodifiableMap(node -> node.id, node -> node.votes)),
                 threshold(members),
                 isRegistered ? deviceVotes : 0,
-                settings.twoNode() && memberCount() <= 2 || isRegistered || device.votes > 0);
+                (settings.twoNode() && memberCount() <= 2) || isRegistered || device.votes > 0);
     }
 
     /**

@@ -15,8 +15,8 @@ import org.gatun.engine.config.model.TieBreaker;
 record QuorumThreshold(int quorum, int half, TieBreaker tieBreaker, int[] previous, int lowestId, int highestId) {
     boolean isMetBy(final int[] partition, final long votes) {
         return votes >= quorum
-                || votes == half
+                || (votes == half
                         && previous.length - partition.length < quorum
-                        && tieBreaker.favours(partition, previous, lowestId, highestId);
+                        && tieBreaker.favours(partition, previous, lowestId, highestId));
     }
 }

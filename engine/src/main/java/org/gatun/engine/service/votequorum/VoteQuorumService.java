@@ -434,10 +434,10 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         count.members = members;
         count.ringId = ring;
         if (count.isLastManStanding()
-                && (members.length >= count.quorum && someLeft
-                        || members.length <= count.quorum
+                && ((members.length >= count.quorum && someLeft)
+                        || (members.length <= count.quorum
                                 && count.settings.tieBreaker().isOn()
-                                && count.hasLowest())) {
+                                && count.hasLowest()))) {
             lastManStandingTimer.start(count.settings.lastManStandingWindowMs() * MS);
         }
         qdevice.onSyncInit();

@@ -69,7 +69,7 @@ final class VoteRequestHandler {
         if (votes <= 0
                 || tally.quorum() < tally.totalVotes() / 2
                 || votes < tally.totalVotes()
-                || count.quorate && tally.quorum() > tally.totalVotes()) {
+                || (count.quorate && tally.quorum() > tally.totalVotes())) {
             reply(session, CsError.INVALID_PARAM);
             return;
         }

@@ -53,7 +53,7 @@ final class AssemblyTable {
     }
 
     private int slot(final int nodeId) {
-        int slot = nodeId * 0x9E3779B9 >>> 22;
+        int slot = (nodeId * 0x9E3779B9) >>> 22;
         while (slots[slot] != null && ids[slot] != nodeId) {
             slot = slot + 1 & MASK;
         }

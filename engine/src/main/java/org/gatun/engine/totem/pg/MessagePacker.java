@@ -57,7 +57,7 @@ final class MessagePacker {
      * ends with a complete message, so that this message starts a packet that is not a continuation.
      */
     void begin(final MessageKind kind, final int length) {
-        if (kind == MessageKind.NEW_PACKET && count > 0 || count == lengths.length) {
+        if ((kind == MessageKind.NEW_PACKET && count > 0) || count == lengths.length) {
             emit(0);
         }
         remaining = length;

@@ -69,7 +69,7 @@ public final class SendFailureDetector {
     public String describe() {
         final Failure failure = latest;
         final long ageNs = failure == null ? RETENTION_NS : clock.getAsLong() - failure.atNs();
-        return ageNs < RETENTION_AFTER_SEND_NS || ageNs < RETENTION_NS && failure.to().refusals > 0
+        return ageNs < RETENTION_AFTER_SEND_NS || (ageNs < RETENTION_NS && failure.to().refusals > 0)
                 ? failure.text()
                 : "";
     }

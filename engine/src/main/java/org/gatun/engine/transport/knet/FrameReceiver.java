@@ -162,7 +162,7 @@ final class FrameReceiver {
                 : KnetFrame.type(frame) == KnetFrame.DATA
                         ? linkFrom(peer, source)
                         : linkOf(peer, frame[KnetFrame.LINK], source);
-        if (link == null || key != null && peer != sessionPeer) {
+        if (link == null || (key != null && peer != sessionPeer)) {
             dropped++;
             if (link == null && peer != null) {
                 rejectedSources.record(peer.nodeId, RejectedSources.Reason.UNLISTED_ADDRESS, source, nowNs);
@@ -340,7 +340,7 @@ final class FrameReceiver {
 
     private PeerLink linkOf(final KnetPeer peer, final int number, final UdpEndpoint source) {
         final PeerLink link = peer.link(number);
-        return link == null || blocksUnlisted && !link.migration.accepts(source) ? null : link;
+        return link == null || (blocksUnlisted && !link.migration.accepts(source)) ? null : link;
     }
 
     /**

@@ -241,7 +241,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
 
     /** Returns when {@link #doWork} is due next, which may be in the past. */
     public long nextDeadlineNs() {
-        if (!reported && network.mayStartRing() || receiver.isReplayDue()) {
+        if ((!reported && network.mayStartRing()) || receiver.isReplayDue()) {
             return nowNs;
         }
         final long nextNs =

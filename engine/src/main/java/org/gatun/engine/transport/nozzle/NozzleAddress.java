@@ -67,7 +67,7 @@ record NozzleAddress(String ip, int prefix) {
             throw new IllegalArgumentException("nozzle.ipaddr is not an IP address: " + configured, e);
         }
         final int hostBits = -1 >>> prefix;
-        final int address = ByteBuffer.wrap(bytes).getInt() & ~hostBits | nodeId & hostBits;
+        final int address = (ByteBuffer.wrap(bytes).getInt() & ~hostBits) | (nodeId & hostBits);
         return (address >>> 24) + "." + (address >> 16 & 0xff) + '.' + (address >> 8 & 0xff) + '.' + (address & 0xff);
     }
 }

@@ -236,7 +236,7 @@ public abstract class SocketTransport implements RingTransport {
     final void addMember(final NodeEntry node) {
         final InetAddress address = node.addresses().get(LINK);
         final Member before = members.find(node.nodeId());
-        if (address == null || before != null && address.equals(before.ip())) {
+        if (address == null || (before != null && address.equals(before.ip()))) {
             return;
         }
         if (address instanceof Inet6Address != link.bindAddress() instanceof Inet6Address) {

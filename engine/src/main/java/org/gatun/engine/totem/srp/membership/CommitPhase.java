@@ -178,7 +178,7 @@ public final class CommitPhase {
      */
     private boolean startsCommit() {
         return (ring.state() == RingState.GATHER
-                        || ring.state() == RingState.COMMIT && ring.offers(ProtocolExtension.LINK_STATE))
+                        || (ring.state() == RingState.COMMIT && ring.offers(ProtocolExtension.LINK_STATE)))
                 && incoming.members.isEqualTo(proposal.candidates())
                 && Long.compareUnsigned(incoming.ringSeq, ring.seq()) > 0
                 && incoming.index < incoming.members.size()

@@ -107,10 +107,10 @@ final class ConnectivityGraph {
                 ringOf[a].set(
                         b,
                         a == b
-                                || reports(a, b, MEMBER)
+                                || (reports(a, b, MEMBER)
                                         && !broken
                                         && (advertisements[b] == null
-                                                || advertisements[b].ringSeq() == advertisements[a].ringSeq()));
+                                                || advertisements[b].ringSeq() == advertisements[a].ringSeq())));
             }
         }
         nextRings = partition(gathering, false);
@@ -276,7 +276,7 @@ final class ConnectivityGraph {
         final BitSet clique = nextRings.cliques.get(myRank);
         return clique.stream().anyMatch(mate -> reports(mate, other, LEFT))
                 || hasTimedOutAtAll(other, clique)
-                || !isInSameRing && hasTimedOutLink(other, clique);
+                || (!isInSameRing && hasTimedOutLink(other, clique));
     }
 
     /** Returns true if a candidate is outside this node's next ring, and a node of that ring has its exit notice. */
@@ -294,7 +294,7 @@ final class ConnectivityGraph {
         return clique.stream().anyMatch(mate -> hasTimedOut(mate, subject))
                 && clique.stream()
                         .allMatch(mate -> hasTimedOut(mate, subject)
-                                || !reports(mate, subject, MEMBER) && status[mate][subject] == PeerStatus.SILENT);
+                                || (!reports(mate, subject, MEMBER) && status[mate][subject] == PeerStatus.SILENT));
     }
 
     private boolean hasTimedOutLink(final int vertex, final BitSet clique) {

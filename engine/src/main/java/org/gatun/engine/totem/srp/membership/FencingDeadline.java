@@ -246,7 +246,7 @@ public final class FencingDeadline {
         if (usesLinkState && !awaitsDevice() && mayWait(soonNs(nowNs))) {
             graceNs = soonNs(nowNs);
         }
-        if (nowNs - deadlineNs < 0 || mayWait(nowNs) || !isEvicted && nowNs - graceNs < 0) {
+        if (nowNs - deadlineNs < 0 || mayWait(nowNs) || (!isEvicted && nowNs - graceNs < 0)) {
             scheduleCheck(nowNs);
             return false;
         }

@@ -89,7 +89,7 @@ final class HeldMessages {
                     !survivors.contains(nodeId) && (token.oldSeq[i] == ringSeq || token.heldSeq[i] == ringSeq);
             // A member that has lost its ring id file numbers its later rings from the start.
             final boolean hasRenumbered = departed.contains(nodeId) && token.oldSeq[i] < ringSeq;
-            if (token.quorateSeq[i] > (hasRenumbered ? 0 : ringSeq) || hasLeftEarlier && isRival) {
+            if (token.quorateSeq[i] > (hasRenumbered ? 0 : ringSeq) || (hasLeftEarlier && isRival)) {
                 return true;
             }
             if (token.quorateSeq[i] < ringSeq) {

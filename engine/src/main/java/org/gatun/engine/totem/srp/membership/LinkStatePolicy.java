@@ -264,9 +264,9 @@ final class LinkStatePolicy {
                     : (hasWaited || excludedByPeers.contains(nodeId))
                             && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
             if (unwanted
-                    || ring.state() != RingState.OPERATIONAL
+                    || (ring.state() != RingState.OPERATIONAL
                             && (graph.isSeparated(nodeId, detector.hasTimeoutElapsed(nowNs))
-                                    || isOutOfTime && !graph.isInNextRing(nodeId))) {
+                                    || (isOutOfTime && !graph.isInNextRing(nodeId))))) {
                 excluded.add(nodeId);
             } else if (graph.hasExited(nodeId)) {
                 reportedExits.add(nodeId);
@@ -375,7 +375,7 @@ final class LinkStatePolicy {
         }
         if (!prober.isActive(nowNs)
                 || !detector.supports(nodeId, ProtocolExtension.LINK_STATE)
-                || graph != null && graph.canMergeWith(nodeId)) {
+                || (graph != null && graph.canMergeWith(nodeId))) {
             return true;
         }
         // Keep probing: once probing has ended, the node would be admitted without a check of its links.

@@ -276,8 +276,8 @@ final class LinkStateProber {
      */
     private boolean needsRelays(final LinkStateAdvertisement receiver, final long nowNs) {
         return receiver.status(ring.myId).isAtLeast(PeerStatus.USABLE)
-                || receiver.has(ring.myId, GATHERING)
-                        && detector.untilLossTimeoutNs(receiver.origin(), nowNs) < detector.silenceNs();
+                || (receiver.has(ring.myId, GATHERING)
+                        && detector.untilLossTimeoutNs(receiver.origin(), nowNs) < detector.silenceNs());
     }
 
     private static boolean isMissedByAny(final int origin, final List<LinkStateAdvertisement> receivers) {

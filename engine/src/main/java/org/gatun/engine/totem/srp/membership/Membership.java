@@ -286,7 +286,7 @@ public final class Membership {
      */
     public boolean endsStalledRing(final long missingMs, final long nowNs) {
         return missingMs * 1_000_000L >= detector.timeoutNs()
-                || usesLinkState() && linkState.isOnlyAMinoritySilent(nowNs);
+                || (usesLinkState() && linkState.isOnlyAMinoritySilent(nowNs));
     }
 
     /**
@@ -402,7 +402,7 @@ public final class Membership {
     boolean applyExclusions(final GatherReason reason, final long nowNs) {
         linkState.exclude(proposal.procList(), excluded);
         if (excluded.isEqualTo(proposal.failedList())
-                || ring.state() == RingState.RECOVERY && !excluded.intersects(ring.newMembers())) {
+                || (ring.state() == RingState.RECOVERY && !excluded.intersects(ring.newMembers()))) {
             return false;
         }
         proposal.setFailed(excluded);
@@ -451,9 +451,9 @@ public final class Membership {
 
     boolean admits(final int nodeId, final long nowNs) {
         if (deadline.hasExpired()
-                || ring.state() == RingState.OPERATIONAL
+                || (ring.state() == RingState.OPERATIONAL
                         && !proposal.procList().contains(nodeId)
-                        && mergeBackoff.isActive(nowNs)) {
+                        && mergeBackoff.isActive(nowNs))) {
             return false;
         }
         return !usesLinkState() || proposal.procList().contains(nodeId) || linkState.admits(nodeId, nowNs);

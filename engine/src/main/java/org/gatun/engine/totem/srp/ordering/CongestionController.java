@@ -259,7 +259,7 @@ final class CongestionController {
             return false;
         }
         if (sentBytes + length > window) {
-            return tryConsume(length) || isMixed && isStalledAndHeld;
+            return tryConsume(length) || (isMixed && isStalledAndHeld);
         }
         sentBytes += length;
         return true;

@@ -527,7 +527,7 @@ public final class McastSender {
     public boolean isBusy() {
         final SendQueue queue = sendQueue();
         return waitingTransAck
-                || queue.packets.size() > 1 && (queue.hasSeveralMessages || queuedBytes() > congestion.window());
+                || (queue.packets.size() > 1 && (queue.hasSeveralMessages || queuedBytes() > congestion.window()));
     }
 
     /** Estimates the length of the queued packets. All but the last are usually full. */
@@ -554,7 +554,7 @@ public final class McastSender {
      */
     private boolean isQuiet(final long nowNs) {
         return ring.isIsolated(nowNs)
-                || waitingTransAck && ring.newMembers().size() == 1 && ring.offers(ProtocolExtension.LINK_STATE);
+                || (waitingTransAck && ring.newMembers().size() == 1 && ring.offers(ProtocolExtension.LINK_STATE));
     }
 
     private boolean isSplitting() {

@@ -275,7 +275,7 @@ public final class ReceiveWindow {
      */
     private boolean isChangingKey() {
         return ring.timers.isArmed(RingTimers.TOKEN_DEFERRAL)
-                || ring.hasCMember() && ring.network.awaitsKeyActivation();
+                || (ring.hasCMember() && ring.network.awaitsKeyActivation());
     }
 
     /** Returns whether the next message in order is here, but not known to be held by a quorum. */
@@ -331,7 +331,7 @@ public final class ReceiveWindow {
                 continue;
             }
             check(McastMessage.seq(frame) == seq, "messages are delivered in sequence");
-            if (McastMessage.isSafe(frame) && SequenceNumbers.less(heldAfter, seq) || isUnconfirmed(frame)) {
+            if ((McastMessage.isSafe(frame) && SequenceNumbers.less(heldAfter, seq)) || isUnconfirmed(frame)) {
                 return;
             }
             highDelivered = seq;

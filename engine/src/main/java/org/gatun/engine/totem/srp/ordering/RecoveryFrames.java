@@ -92,7 +92,7 @@ final class RecoveryFrames {
      * fails.
      */
     void skipRetransmitted() {
-        while (remaining > 0 && (!old.contains(next) || skipsResent && retransmitted[next & MASK])) {
+        while (remaining > 0 && (!old.contains(next) || (skipsResent && retransmitted[next & MASK]))) {
             remaining -= old.contains(next) ? 1 : 0;
             next++;
         }

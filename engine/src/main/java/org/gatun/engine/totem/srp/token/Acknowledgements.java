@@ -147,7 +147,7 @@ final class Acknowledgements {
         boolean isForAll = false;
         requesters.clear();
         for (int seq = table.aruOf(self) + 1; seq - end <= 0; seq++) {
-            final boolean isHeld = seq - aru <= 0 || (held >>> seq - aru - 1 & 1) != 0;
+            final boolean isHeld = seq - aru <= 0 || (held >>> (seq - aru - 1) & 1) != 0;
             final Frame frame = isHeld && !table.hasAcknowledged(self, seq) ? receiveWindow.frame(seq) : null;
             final int from = frame == null ? ring.myId : McastMessage.systemFrom(frame);
             if (from != ring.myId && McastMessage.hasFlag(frame, McastMessage.ACKNOWLEDGE_TO_SENDER)) {

@@ -75,7 +75,7 @@ final class AruMonitor {
      */
     int holdMs(final OrfToken token, final long nowNs) {
         final int hold = ring.parameters().hold();
-        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL && ring.hasCMember()
+        return token.aruAddr == 0 || (ring.state() != RingState.OPERATIONAL && ring.hasCMember())
                 ? hold
                 : Math.clamp((nowNs - sinceNs) / (RETRANSMIT_VISITS * 1_000_000), 1, hold);
     }

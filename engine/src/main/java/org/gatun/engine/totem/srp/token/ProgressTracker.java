@@ -74,7 +74,7 @@ public final class ProgressTracker {
             oldest = (oldest + 1) % CAPACITY;
         }
         final long distanceNs = ring.parameters().token() * 1_000_000L / CAPACITY;
-        if (size == 0 || size < CAPACITY && timeNs - timesNs[(oldest + size - 1) % CAPACITY] >= distanceNs) {
+        if (size == 0 || (size < CAPACITY && timeNs - timesNs[(oldest + size - 1) % CAPACITY] >= distanceNs)) {
             timesNs[(oldest + size) % CAPACITY] = timeNs;
             seqs[(oldest + size++) % CAPACITY] = seq;
         }

@@ -400,9 +400,9 @@ final class ReservationHandler {
             // Many senders must not burst at once, so requests wait while a window of numbers is in flight.
             final int inFlight = table.end(receiveWindow.aru()) - receiveWindow.aru();
             if (table.remaining() <= 1
-                    || table.size() > 1
+                    || (table.size() > 1
                             && policy.ownerCount() == 0
-                            && inFlight >= ring.parameters().windowSize()) {
+                            && inFlight >= ring.parameters().windowSize())) {
                 return;
             }
             lastServed = (lastServed + 1) % ring.members().size();
@@ -443,7 +443,7 @@ final class ReservationHandler {
             return true;
         }
         // The table is empty if a long message has used up the last range.
-        final boolean hasRunOut = hasPreferredOwners() || table.size() == 0 && count > 1;
+        final boolean hasRunOut = hasPreferredOwners() || (table.size() == 0 && count > 1);
         demand = wanted < 0 ? 0 : count * policy.ownerCount() + (hasRunOut ? 2 * rangeLength() : 0);
         if (hasPreferredOwners()) {
             announce(extend());

@@ -267,7 +267,7 @@ public final class TokenHandler implements OrfTokenSource {
         // Without a busy member, the token has been parked or soon will be.
         sender.beginVisit(
                 token,
-                isRingIdle() || reservations.isParked() || reservations.isActive() && token.rotations == 0,
+                isRingIdle() || reservations.isParked() || (reservations.isActive() && token.rotations == 0),
                 nowNs);
         ring.lossRecovery.onToken(token.delays, nowNs);
         return reservations.beginVisit(token, isBusy(), nowNs) && !wasRequested;
@@ -323,7 +323,7 @@ public final class TokenHandler implements OrfTokenSource {
                 || receiveWindow.isDeliveryBlocked()
                 || token.entries > 0
                 || aru.isStalled()
-                || ring.timers.isArmed(RingTimers.ROTATION_CHECK) && !isRotationChecked();
+                || (ring.timers.isArmed(RingTimers.ROTATION_CHECK) && !isRotationChecked());
     }
 
     /**
@@ -332,7 +332,7 @@ public final class TokenHandler implements OrfTokenSource {
      */
     private void scheduleProbe(final long nowNs) {
         final boolean isUrgent = receiveWindow.isDeliveryBlocked() || reservations.hasRefused();
-        if (!ring.isRep() || isConfirmed() && !isUrgent) {
+        if (!ring.isRep() || (isConfirmed() && !isUrgent)) {
             return;
         }
         if (lastToken.state().isPassed()) {
@@ -361,7 +361,7 @@ public final class TokenHandler implements OrfTokenSource {
      */
     private boolean isRepairing(final int retransmitted) {
         return isAruAdvancing()
-                && (retransmitted > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
+                && ((retransmitted > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT))
                         || receiveWindow.isDeliveryBlocked());
     }
 
@@ -440,8 +440,8 @@ public final class TokenHandler implements OrfTokenSource {
                 ring.isRep() && reservations.isActive() && lastToken.decodeInto(token) && token.rotations == 0;
         // A stalled ring must keep its holds, or a member would use up its fail_recv_const visits too soon.
         final boolean waits = demand != Demand.NONE
-                || (receiveWindow.isDeliveryBlocked() || receiveWindow.awaitsQuorum()) && isAruAdvancing()
-                || reservations.isParked() && (ring.isRep() || reservations.isOverdue())
+                || ((receiveWindow.isDeliveryBlocked() || receiveWindow.awaitsQuorum()) && isAruAdvancing())
+                || (reservations.isParked() && (ring.isRep() || reservations.isOverdue()))
                 || membersExpectParking;
         if (retransmitter.onTokenLate(waits)) {
             sendHoldCancel();

@@ -69,9 +69,9 @@ public final class TokenRetransmitter {
     private boolean mayRetransmitEarly() {
         return ring.successor() != ring.myId
                 && (!ring.hasCMember()
-                        || ring.state() == RingState.OPERATIONAL
+                        || (ring.state() == RingState.OPERATIONAL
                                 && !pacer.mayDelay()
-                                && !ring.quorumRule().allowsDisjointQuorums());
+                                && !ring.quorumRule().allowsDisjointQuorums()));
     }
 
     /**
@@ -90,7 +90,7 @@ public final class TokenRetransmitter {
             lastToken.retransmitEarly();
         }
         // The request may have missed the representative, whose path from its predecessor carries the token.
-        final boolean waits = isNeeded || requested && !ring.hasCMember() && ring.successor() == ring.rep();
+        final boolean waits = isNeeded || (requested && !ring.hasCMember() && ring.successor() == ring.rep());
         lastToken.expectHold(!waits);
         // The representative of a mixed ring does not repeat its own request. Each one would restart the idle count of
         // the C members, and suppress their requests.

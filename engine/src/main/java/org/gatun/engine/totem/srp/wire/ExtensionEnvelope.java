@@ -102,7 +102,7 @@ public final class ExtensionEnvelope {
 
     /** Writes the header of an envelope into a little-endian frame. */
     static void putHeader(final Frame frame, final int at, final int type) {
-        frame.putLong(at, MAGIC | (long) VERSION << Integer.SIZE | (long) type << Integer.SIZE + Byte.SIZE);
+        frame.putLong(at, MAGIC | (long) VERSION << Integer.SIZE | (long) type << (Integer.SIZE + Byte.SIZE));
     }
 
     static int typeAt(final Frame frame, final int at) {

@@ -131,8 +131,8 @@ public class Frame {
         putInt(
                 0,
                 TotemHeader.MAGIC
-                        | TotemHeader.VERSION << Byte.SIZE * TotemHeader.VERSION_FIELD
-                        | type << Byte.SIZE * TotemHeader.TYPE);
+                        | TotemHeader.VERSION << (Byte.SIZE * TotemHeader.VERSION_FIELD)
+                        | type << (Byte.SIZE * TotemHeader.TYPE));
         putByte(TotemHeader.ENCAPSULATION, encapsulated);
         putInt(TotemHeader.NODE_ID, nodeId);
         putInt(TotemTransport.TARGET_NODE_ID, 0);

@@ -106,7 +106,7 @@ public final class CbcHmacCipher implements FrameCrypto {
             final SegmentView from, final long offset, final int length, final SegmentView to, final long toOffset) {
         final int body = length - hashLength;
         if (body <= 0
-                || encryption != null && (body % BLOCK != 0 || body < 2 * BLOCK)
+                || (encryption != null && (body % BLOCK != 0 || body < 2 * BLOCK))
                 || !verifyMac(from, offset, body)) {
             return -1;
         }

@@ -183,7 +183,7 @@ public final class KeyRing implements KeyRotation {
 
     /** Returns whether the newest or the previous settings allow sessions. */
     public boolean hasDerivation() {
-        return newest.derivation() != null || previous != null && previous.derivation() != null;
+        return newest.derivation() != null || (previous != null && previous.derivation() != null);
     }
 
     /** Returns the settings to try first on a received frame. The plaintext cipher accepts anything, so it is last. */

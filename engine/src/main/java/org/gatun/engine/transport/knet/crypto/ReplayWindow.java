@@ -31,7 +31,7 @@ public final class ReplayWindow {
 
     boolean isNew(final long value) {
         return value > highest
-                || value > floor && highest - value <= SIZE && (seen[index(value / Long.SIZE)] & 1L << value) == 0;
+                || (value > floor && highest - value <= SIZE && (seen[index(value / Long.SIZE)] & 1L << value) == 0);
     }
 
     /** Records a value that {@link #isNew} has accepted. Call only after its datagram has been authenticated. */

@@ -231,8 +231,8 @@ public final class Compression {
             if (packed[i] == 'B'
                     && packed[i + 1] == 'Z'
                     && packed[i + 2] == 'h'
-                    && (packed[i + 4] == 0x31 && packed[i + 5] == 0x41 && packed[i + 6] == 0x59
-                            || packed[i + 4] == 0x17 && packed[i + 5] == 0x72 && packed[i + 6] == 0x45)) {
+                    && ((packed[i + 4] == 0x31 && packed[i + 5] == 0x41 && packed[i + 6] == 0x59)
+                            || (packed[i + 4] == 0x17 && packed[i + 5] == 0x72 && packed[i + 6] == 0x45))) {
                 return true;
             }
         }

@@ -56,7 +56,7 @@ public final class DuplicateMessageFilter {
         Arrays.fill(seen, 0);
         empty = false;
         // Extended numbers are never reused, so fragments from before the restart match no new message.
-        highest = (highest >>> WIRE_BITS) + 2 << WIRE_BITS | sequence;
+        highest = ((highest >>> WIRE_BITS) + 2) << WIRE_BITS | sequence;
     }
 
     /** Restarts the window at the next sequence number received. */

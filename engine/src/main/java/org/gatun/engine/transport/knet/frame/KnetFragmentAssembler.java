@@ -168,7 +168,7 @@ public final class KnetFragmentAssembler {
                     || (frame[KnetFrame.FRAGMENTS] & 0xff) != fragments
                     || frame[KnetFrame.METHOD] != method
                     || frame[KnetFrame.CHANNEL] != channel
-                    || !last && length != 0 && payload != length
+                    || (!last && length != 0 && payload != length)
                     || !areLengthsValid(size, last ? payload : lastLength)) {
                 return false;
             }

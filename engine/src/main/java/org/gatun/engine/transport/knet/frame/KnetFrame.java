@@ -160,7 +160,7 @@ public final class KnetFrame {
     }
 
     public static int getShort(final byte[] bytes, final int offset) {
-        return (bytes[offset] & 0xff) << 8 | bytes[offset + 1] & 0xff;
+        return (bytes[offset] & 0xff) << 8 | (bytes[offset + 1] & 0xff);
     }
 
     public static void putShort(final byte[] bytes, final int offset, final int value) {

@@ -80,7 +80,7 @@ final class XzCodec {
                     + 2
                     + (control >= PROPERTIES ? 1 : 0)
                     + 1
-                    + ((from[size] & 0xff) << Byte.SIZE | from[size + 1] & 0xff);
+                    + ((from[size] & 0xff) << Byte.SIZE | (from[size + 1] & 0xff));
         }
     }
 }

@@ -64,7 +64,7 @@ final class DuplicateNodeDetector {
 
     private boolean advancesClock(final byte[] ping) {
         final long sender = KnetFrame.instance(ping);
-        if (!pinged || sender == KnetFrame.NO_INSTANCE || sender != instance && sender != previousInstance) {
+        if (!pinged || sender == KnetFrame.NO_INSTANCE || (sender != instance && sender != previousInstance)) {
             return true;
         }
         return KnetFrame.getLong(ping, KnetFrame.TIME) - (sender == instance ? clockNs : previousClockNs) > 0;

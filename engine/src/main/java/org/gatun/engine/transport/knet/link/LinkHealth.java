@@ -211,7 +211,7 @@ public final class LinkHealth {
     }
 
     boolean isPingDue(final long nowNs) {
-        return pingImmediately && (expedited || pacing != Pacing.LIBKNET) || untilPingNs(nowNs) <= 0;
+        return (pingImmediately && (expedited || pacing != Pacing.LIBKNET)) || untilPingNs(nowNs) <= 0;
     }
 
     private long untilPingNs(final long nowNs) {
@@ -271,7 +271,7 @@ public final class LinkHealth {
     void onReceive(final long nowNs) {
         silenceNs = nowNs - lastReceiveNs;
         lastReceiveNs = nowNs;
-        if (state == State.STARTING || isUndamped(nowNs) && silenceNs >= timeoutNs) {
+        if (state == State.STARTING || (isUndamped(nowNs) && silenceNs >= timeoutNs)) {
             requestExtraPing();
         }
     }
@@ -302,7 +302,8 @@ public final class LinkHealth {
      * interval because the last pong precedes the outage.
      */
     private boolean isUndamped(final long nowNs) {
-        return pacing == Pacing.MEMBER || pacing == Pacing.IMMEDIATE && nowNs - upPongNs <= 2 * timeoutNs + intervalNs;
+        return pacing == Pacing.MEMBER
+                || (pacing == Pacing.IMMEDIATE && nowNs - upPongNs <= 2 * timeoutNs + intervalNs);
     }
 
     private void requestExtraPing() {

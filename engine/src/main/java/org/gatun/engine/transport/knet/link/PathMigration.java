@@ -391,7 +391,7 @@ public final class PathMigration {
         final boolean isEcho = !isPing && frame[KnetFrame.TIMED] == KnetFrame.PATH_CHALLENGE;
         final Path path = find(KnetFrame.getLong(frame, KnetFrame.PATH), isEcho, source);
         // libknet has one path, and echoes a challenge without checking it. That suffices to move a link that is down.
-        if (path == null || isEcho && (path != configured || path != current && link.health.isUp())) {
+        if (path == null || (isEcho && (path != configured || (path != current && link.health.isUp())))) {
             return;
         }
         path.silentRounds = 0;
