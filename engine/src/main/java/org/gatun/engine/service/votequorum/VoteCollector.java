@@ -2,6 +2,7 @@ package org.gatun.engine.service.votequorum;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -28,12 +29,23 @@ final class VoteCollector {
     /** A member sends two messages in a synchronisation, and a few more at its start or in a reload. */
     private static final int CAPACITY = 8 * NodeIds.MAX;
 
+    /**
+     * The barriers that precede the votes in C corosync's synchronisation: after the list of services, cmap and cpg. The member that
+     * completes one is the first to send after it, so each moves the start of the next round back by one member.
+     */
+    private static final int PRECEDING_BARRIERS = 3;
+
     private final List<NodeInfo> collected = new ArrayList<>();
     private final Set<Integer> awaited = new HashSet<>();
+    /** The members in the order in which a C ring receives their votes. */
+    private final List<Integer> order = new ArrayList<>();
 
     /** Starts to collect for a new ring. */
     void begin(final int[] members) {
-        Arrays.stream(members).forEach(awaited::add);
+        order.clear();
+        Arrays.stream(members).boxed().sorted(Integer::compareUnsigned).forEach(order::add);
+        Collections.rotate(order, PRECEDING_BARRIERS);
+        awaited.addAll(order);
     }
 
     boolean isCollecting() {
@@ -47,10 +59,10 @@ final class VoteCollector {
         return awaited.isEmpty() || collected.size() == CAPACITY;
     }
 
-    /** Ends the collection, and returns the messages in ascending order of their senders, as a C ring delivers them. */
+    /** Ends the collection, and returns the messages in the order in which a C ring delivers them. */
     List<NodeInfo> take() {
         final List<NodeInfo> sorted = collected.stream()
-                .sorted(Comparator.comparing(NodeInfo::sender, Integer::compareUnsigned))
+                .sorted(Comparator.comparingInt(info -> order.indexOf(info.sender())))
                 .toList();
         collected.clear();
         awaited.clear();

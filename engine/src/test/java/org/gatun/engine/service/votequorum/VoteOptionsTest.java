@@ -279,22 +279,14 @@ final class VoteOptionsTest {
         }
     }
 
-    /** Node 3 has the highest id of the last quorate ring, but the other three nodes are a majority. */
+    /** Node 3 has the lowest id of the last quorate ring, but the other three nodes are a majority. */
     @Test
     void shouldKeepWaitingWhenAMemberBringsItsTieBreakerToAMinority() {
-        startCluster(
-                        5,
-                        Map.of(
-                                "wait_for_all",
-                                on(),
-                                "auto_tie_breaker",
-                                on(),
-                                "auto_tie_breaker_node",
-                                text("highest")))
-                .ring(1, 2, 3)
-                .ring(4, 5)
-                .ring(3, 4)
-                .expect("no 5 5 2 3", 3, 4);
+        startCluster(5, Map.of("wait_for_all", on(), "auto_tie_breaker", on()))
+                .ring(3, 4, 5)
+                .ring(1, 2)
+                .ring(2, 3)
+                .expect("no 5 5 2 3", 2, 3);
     }
 
     @Test

@@ -16,13 +16,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.service.TestRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs random histories in which nodes move from one ring directly into another, so that a ring can lose a needed member just
- * as it gains one. A mixed ring whose messages arrive in the order of the node ids has the outcome of C corosync.
+ * as it gains one. A mixed ring whose messages arrive in the order of a C ring has the outcome of C corosync.
  */
 final class VoteOrderTest {
     private static final int SEEDS = 150;
@@ -85,6 +86,18 @@ final class VoteOrderTest {
         return Arrays.stream(ids).mapToObj(cluster::view).toList();
     }
 
+    /** In a ring of C corosync, the third highest node id sends its votes first. */
+    private static List<TestRing.Node> inOrderOfCorosync(final List<TestRing.Node> nodes, final Step step) {
+        final List<TestRing.Node> ordered = new ArrayList<>();
+        for (final int[] ring : step.rings()) {
+            final List<TestRing.Node> members = new ArrayList<>(nodes);
+            members.removeIf(node -> Arrays.binarySearch(ring, node.localNodeId()) < 0);
+            Collections.rotate(members, 3);
+            ordered.addAll(members);
+        }
+        return ordered;
+    }
+
     private static long quorateRings(final InMemoryQuorumCluster cluster, final Step step) {
         return step.rings().stream()
                 .filter(ring -> Arrays.stream(ring).anyMatch(cluster::isQuorate))
@@ -139,6 +152,7 @@ final class VoteOrderTest {
                     history.steps().subList(0, last).forEach(earlier -> play(mixed, earlier));
                     restart(mixed, step);
                     Arrays.stream(history.all()).forEach(id -> mixed.node(id).assumeMixedRing());
+                    mixed.wire().reorder(nodes -> inOrderOfCorosync(nodes, step));
                     form(mixed, step);
                     mixed.advance(step.thenMs());
                     assertEquals(views(mixed, history.all()), views(gatun, history.all()), "seed " + seed);
