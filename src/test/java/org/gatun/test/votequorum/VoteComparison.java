@@ -2,6 +2,7 @@ package org.gatun.test.votequorum;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,12 @@ public final class VoteComparison {
     private static final Duration SETTLED = Duration.ofMillis(300);
     private static final Pattern REPORTED_MEMBERS = Pattern.compile("QUORUM.* Members\\[\\d+]:([ \\d]*)");
 
+    private static final Pattern RECEIVED_VOTES = Pattern.compile("got nodeinfo message from cluster node (\\d+)");
+    private static final String LOG_VOTES = "logging {\n logger_subsys {\n subsys: VOTEQ\n debug: on\n }\n}\n";
+
+    /** C corosync usually receives the votes of this many highest node ids first. */
+    private static final int USUAL_ROTATION = 3;
+
     enum Verdict {
         EQUAL,
         /** In a majority, a C member waits for all nodes again, and no Gatun member does. DEVIATIONS has that. */
@@ -42,6 +49,8 @@ public final class VoteComparison {
         VOTES_REREAD,
         /** The nodes went through other rings within the step, which is a matter of timing with either engine. */
         OTHER_RINGS,
+        /** C corosync has counted the votes in another order than its usual one, which Gatun uses. DEVIATIONS has that. */
+        OTHER_ORDER,
         DIFFERENT,
         NOT_JUDGED
     }
@@ -52,8 +61,12 @@ public final class VoteComparison {
      * What a step has led to, by node id.
      *
      * @param rings the members of the rings that each node has reported during the step
+     * @param orders the order in which a C node has received the members' votes, if the step has given it a new ring
      */
-    record Outcome(Map<Integer, QuorumToolStatus> states, Map<Integer, List<String>> rings) {}
+    record Outcome(
+            Map<Integer, QuorumToolStatus> states,
+            Map<Integer, List<String>> rings,
+            Map<Integer, List<Integer>> orders) {}
 
     private VoteComparison() {}
 
@@ -115,7 +128,27 @@ public final class VoteComparison {
                 && differOnlyBy(VoteComparison::expectsMoreOnC, corosync, gatun)) {
             return Verdict.VOTES_REREAD;
         }
-        return differOnlyBy(VoteComparison::waitsOnlyOnC, corosync, gatun) ? Verdict.COUNTED_ONCE : Verdict.DIFFERENT;
+        if (differOnlyBy(VoteComparison::waitsOnlyOnC, corosync, gatun)) {
+            return Verdict.COUNTED_ONCE;
+        }
+        return differOnlyByOrder(corosync, gatun) ? Verdict.OTHER_ORDER : Verdict.DIFFERENT;
+    }
+
+    /** Another order explains other expected votes on a node, but never a quorum that only Gatun has. */
+    private static boolean differOnlyByOrder(final Outcome corosync, final Outcome gatun) {
+        return gatun.states().entrySet().stream().allMatch(node -> {
+            final QuorumToolStatus onC = corosync.states().get(node.getKey());
+            final QuorumToolStatus onGatun = node.getValue();
+            final List<Integer> order = corosync.orders().getOrDefault(node.getKey(), List.of());
+            final List<Integer> usualOrder =
+                    new ArrayList<>(order.stream().sorted().toList());
+            Collections.rotate(usualOrder, USUAL_ROTATION);
+            final boolean isOtherOrder = !order.equals(usualOrder);
+            final boolean onlyGatunIsQuorate =
+                    onGatun.flags().contains("Quorate") && !onC.flags().contains("Quorate");
+            return onC.equals(onGatun)
+                    || (isOtherOrder && highestExpected(onC) != highestExpected(onGatun) && !onlyGatunIsQuorate);
+        });
     }
 
     private static boolean differOnlyBy(
@@ -153,6 +186,9 @@ public final class VoteComparison {
             final String network = cluster.engine(1).host().ipv4().replaceFirst("\\d+$", "");
             for (final EngineUnderTest engine : cluster.engines()) {
                 engine.editConfiguration(text -> schedule.plan().applyTo(text, network));
+                if (kind.equals("C")) {
+                    engine.editConfiguration(text -> text + LOG_VOTES);
+                }
                 engine.keepC1();
             }
         }
@@ -174,8 +210,15 @@ public final class VoteComparison {
             }
             final Map<Integer, QuorumToolStatus> states = awaitSettled(step);
             final Map<Integer, List<String>> rings = new TreeMap<>();
-            states.keySet().forEach(node -> rings.put(node, ringsSince(cluster.engine(node), logLengths.get(node))));
-            return new Outcome(states, rings);
+            final Map<Integer, List<Integer>> orders = new TreeMap<>();
+            for (final int node : states.keySet()) {
+                final String log = cluster.engine(node).log().stream()
+                        .skip(logLengths.get(node))
+                        .collect(Collectors.joining("\n"));
+                rings.put(node, ringsIn(log));
+                orders.put(node, lastOrderIn(log));
+            }
+            return new Outcome(states, rings, orders);
         }
 
         /** An engine may refuse a command, which its state then shows. */
@@ -197,9 +240,18 @@ public final class VoteComparison {
             }
         }
 
-        private static List<String> ringsSince(final EngineUnderTest engine, final int line) {
+        private static List<Integer> lastOrderIn(final String log) {
+            final int ring = log.lastIndexOf("A new membership");
+            return RECEIVED_VOTES
+                    .matcher(ring < 0 ? "" : log.substring(ring))
+                    .results()
+                    .map(sender -> Integer.valueOf(sender.group(1)))
+                    .distinct()
+                    .toList();
+        }
+
+        private static List<String> ringsIn(final String log) {
             final List<String> rings = new ArrayList<>();
-            final String log = engine.log().stream().skip(line).collect(Collectors.joining("\n"));
             for (final MatchResult members :
                     REPORTED_MEMBERS.matcher(log).results().toList()) {
                 if (rings.isEmpty() || !rings.getLast().equals(members.group(1).strip())) {

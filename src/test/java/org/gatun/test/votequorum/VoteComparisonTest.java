@@ -15,7 +15,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class VoteComparisonTest {
     private static VoteComparison.Outcome outcome(final String counts, final String flag, final String ring) {
         return new VoteComparison.Outcome(
-                Map.of(1, new QuorumToolStatus(counts, Set.of(flag), Set.of(1, 2, 3))), Map.of(1, List.of(ring)));
+                Map.of(1, new QuorumToolStatus(counts, Set.of(flag), Set.of(1, 2, 3))),
+                Map.of(1, List.of(ring)),
+                Map.of(1, List.of(1, 2, 3)));
     }
 
     @ParameterizedTest
@@ -37,6 +39,27 @@ final class VoteComparisonTest {
                 verdict,
                 VoteComparison.judge(
                         VoteSchedule.Action.PARTITION, outcome(corosync, flag, "1 2 3"), outcome(gatun, flag, ring)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "yes 2 2 2 2, Quorate,    no 3 3 2 2,  WaitForAll, OTHER_ORDER",
+        "no 3 3 2 2,  WaitForAll, yes 2 2 2 2, Quorate,    DIFFERENT",
+        "yes 3 3 2 2, Quorate,    no 3 3 2 2,  WaitForAll, DIFFERENT"
+    })
+    void shouldLetAnotherOrderExplainOnlyOtherExpectedVotes(
+            final String corosync,
+            final String flagOnC,
+            final String gatun,
+            final String flagOnGatun,
+            final VoteComparison.Verdict verdict) {
+        final VoteComparison.Outcome onC = outcome(corosync, flagOnC, "");
+        assertEquals(
+                verdict,
+                VoteComparison.judge(
+                        VoteSchedule.Action.PARTITION,
+                        new VoteComparison.Outcome(onC.states(), onC.rings(), Map.of(1, List.of(2, 3, 1))),
+                        outcome(gatun, flagOnGatun, "")));
     }
 
     @Test
