@@ -45,7 +45,12 @@ public interface ClientSession {
         return false;
     }
 
-    /** Returns a number that changes whenever an event is passed to the client. */
+    /** Returns the number of events in the overflow queue. */
+    default int queued() {
+        return 0;
+    }
+
+    /** Returns the number of events that have been passed to the client since its statistics were last cleared. */
     default long dispatchedEvents() {
         return 0;
     }

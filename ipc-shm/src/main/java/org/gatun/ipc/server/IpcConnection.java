@@ -162,7 +162,7 @@ public abstract class IpcConnection implements ClientSession {
         markReady();
     }
 
-    /** Returns the number of events in the overflow queue. */
+    @Override
     public final int queued() {
         return overflow.count();
     }

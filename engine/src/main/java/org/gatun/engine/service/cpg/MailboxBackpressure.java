@@ -13,7 +13,7 @@ import org.gatun.ipc.server.ClientSession;
  * <pre>
  *  the sender   event                                          effect
  *  is served    it has added another MiB to overflow queues    its requests are no longer read
- *  waits        the addressee's overflow queue is empty        it is served
+ *  waits        the events that were queued then have left     it is served
  *  waits        the addressee has read nothing for 500 ms      it is served, so that it can turn to another server
  * </pre>
  *
@@ -28,10 +28,16 @@ final class MailboxBackpressure {
     private static final class Wait {
         private final ClientSession sender;
         private final ClientSession addressee;
-        private long dispatchedEvents = -1;
+        private long dispatchedEvents;
+        /** Later events do not count, because remote senders could keep the queue from ever being empty. */
+        private long eventsAhead;
+
         private long progressNs;
 
-        Wait(final ClientSession sender, final ClientSession addressee) {
+        Wait(final ClientSession sender, final ClientSession addressee, final long nowNs) {
+            dispatchedEvents = addressee.dispatchedEvents();
+            eventsAhead = addressee.queued();
+            progressNs = nowNs;
             this.sender = sender;
             this.addressee = addressee;
         }
@@ -54,7 +60,7 @@ final class MailboxBackpressure {
         if (from.queuedBytes >= MAX_QUEUED_BYTES) {
             from.queuedBytes = 0;
             from.session.suspendRequests();
-            waits.add(new Wait(from.session, to.session));
+            waits.add(new Wait(from.session, to.session, timers.nowNs()));
             checkTimer.start(CHECK_INTERVAL_NS);
         }
     }
@@ -67,11 +73,15 @@ final class MailboxBackpressure {
     }
 
     private boolean endIfDue(final Wait wait) {
-        if (wait.addressee.dispatchedEvents() != wait.dispatchedEvents) {
-            wait.dispatchedEvents = wait.addressee.dispatchedEvents();
+        final long dispatched = wait.addressee.dispatchedEvents();
+        if (dispatched != wait.dispatchedEvents) {
+            // The counter falls when the statistics are cleared.
+            wait.eventsAhead -= Math.max(0, dispatched - wait.dispatchedEvents);
+            wait.dispatchedEvents = dispatched;
             wait.progressNs = timers.nowNs();
         }
-        final boolean isDue = !wait.addressee.isQueueing() || timers.nowNs() - wait.progressNs >= MAX_IDLE_NS;
+        final boolean hasCaughtUp = wait.eventsAhead <= 0 || !wait.addressee.isQueueing();
+        final boolean isDue = hasCaughtUp || timers.nowNs() - wait.progressNs >= MAX_IDLE_NS;
         if (isDue) {
             wait.sender.resumeRequests();
         }
