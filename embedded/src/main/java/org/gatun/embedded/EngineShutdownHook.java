@@ -1,35 +1,36 @@
 package org.gatun.embedded;
 
-import java.util.Objects;
+import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.stream.Stream;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.gatun.engine.runtime.EmbeddedEngine;
 import org.gatun.spi.OpenMailboxes;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Closes the stores and the engines that are still open when the JVM shuts down, after all other shutdown hooks have finished.
  * Those may still need the cluster, as Spring's does while it closes its beans.
  *
- * <p>Hooks run concurrently, and the JDK has no API that orders them. But after the last one, it deletes the files of {@link
- * java.io.File#deleteOnExit}, for which it locks a class. This hook leaves a thread behind that holds that lock, and so stops the
- * shutdown at that point. On a JDK that works differently, the process exits without leaving the ring, as after a crash.
+ * <p>The JDK has no API that orders hooks. Its shutdown thread starts all of them, and then joins them in the same order. So the
+ * earlier hooks have finished when it joins this one. The later ones are the threads that existed when this one was started, but
+ * ran only afterwards. A later hook that is a virtual thread is not found.
  *
  * <p>The hook is registered only while an engine runs, so that it keeps no class loader alive. Thread-safe.
  */
 final class EngineShutdownHook extends Thread {
-    private static final String LAST_STEP = "java.io.DeleteOnExitHook";
-    private static final long POLL_MS = 5;
-    /** After so many polls, the lock is released for an instant, because another hook may be calling {@code deleteOnExit}. */
-    private static final int POLLS_PER_RELEASE = 200;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+    /** Ends the wait for a thread that was mistaken for a hook, or on a JDK that works differently. */
+    private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
     private static final Set<EmbeddedEngine> ENGINES = ConcurrentHashMap.newKeySet();
     private static final EngineShutdownHook HOOK = new EngineShutdownHook();
 
-    private final Semaphore locked = new Semaphore(0);
-    private volatile @Nullable Thread shutdownThread;
+    // Written before the thread starts.
+    private Thread shutdownThread = this;
+    private Set<Thread> earlierThreads = Set.of();
+    private long firstNewThreadId;
 
     private EngineShutdownHook() {
         super(null, null, "gatun-shutdown-hook", 0, false);
@@ -56,50 +57,50 @@ final class EngineShutdownHook extends Thread {
         }
     }
 
-    /** Called by the thread that runs the shutdown. */
+    /** Called by the shutdown thread. */
     @Override
     public void start() {
         shutdownThread = Thread.currentThread();
+        firstNewThreadId = Thread.ofVirtual().unstarted(() -> {}).threadId();
+        earlierThreads = Thread.getAllStackTraces().keySet();
         super.start();
     }
 
     @Override
     public void run() {
-        final Class<?> lastStep;
+        final long deadlineNs = System.nanoTime() + MAX_WAIT.toNanos();
         try {
-            lastStep = Class.forName(LAST_STEP);
-        } catch (final ClassNotFoundException e) {
-            return;
-        }
-        Thread.ofPlatform().name("gatun-shutdown").daemon().start(() -> closeBefore(lastStep));
-        locked.acquireUninterruptibly();
-    }
-
-    private void closeBefore(final Class<?> lastStep) {
-        synchronized (lastStep) {
-            locked.release();
-            try {
-                for (int polls = 1; !ENGINES.isEmpty() && !haveHooksFinished(); polls++) {
-                    if (polls % POLLS_PER_RELEASE == 0) {
-                        lastStep.wait(1);
-                    }
-                    Thread.sleep(POLL_MS);
-                }
-                if (!ENGINES.isEmpty()) {
-                    OpenMailboxes.shutDownAll();
-                }
-            } catch (final InterruptedException e) {
-                // Only the application can have done that, so it does not want to wait.
-            } finally {
-                ENGINES.forEach(EmbeddedEngine::close);
+            await(() -> shutdownThread.getState() == State.WAITING, deadlineNs);
+            final List<Thread> laterHooks = Thread.getAllStackTraces().keySet().stream()
+                    .filter(this::isLaterHook)
+                    .toList();
+            await(() -> laterHooks.stream().noneMatch(Thread::isAlive) && isJoined(), deadlineNs);
+            if (!ENGINES.isEmpty()) {
+                OpenMailboxes.shutDownAll();
             }
+        } catch (final InterruptedException e) {
+            // Only the application can have done that, so it does not want to wait.
+        } finally {
+            ENGINES.forEach(EmbeddedEngine::close);
         }
     }
 
-    private boolean haveHooksFinished() {
-        final Thread thread = Objects.requireNonNull(shutdownThread);
-        return thread.getState() == State.BLOCKED
-                && Stream.of(thread.getStackTrace())
-                        .anyMatch(frame -> frame.getClassName().equals(LAST_STEP));
+    private static void await(final BooleanSupplier condition, final long deadlineNs) throws InterruptedException {
+        while (!ENGINES.isEmpty() && deadlineNs - System.nanoTime() > 0 && !condition.getAsBoolean()) {
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private boolean isLaterHook(final Thread thread) {
+        return thread != this && thread.threadId() < firstNewThreadId && !earlierThreads.contains(thread);
+    }
+
+    /** A thread that joins this one waits on its monitor. A notification therefore blocks it until the monitor is free. */
+    private synchronized boolean isJoined() {
+        final boolean wasWaiting = shutdownThread.getState() == State.WAITING;
+        notifyAll();
+        // The end of another hook blocks it too, but only for an instant.
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        return wasWaiting && shutdownThread.getState() == State.BLOCKED;
     }
 }
