@@ -121,6 +121,8 @@ class StoreToolTest {
             before=$(list)
             gatun store backup s backup --directory data/s | grep '^wrote revision'
             test "$before" = "$(list)"
+            rm data/s/LOCK
+            gatun store backup s backup --directory data/s
             fails 1 'belongs to store.s' gatun store backup other backup --directory data/s
             fails 1 'no data' gatun store backup s backup --directory data
             fails 2 'cannot connect' gatun store status s --timeout 100ms

@@ -65,12 +65,14 @@ public final class GroupReplicaProvider implements ReplicaProvider {
 
     @Override
     public void load(final Path directory, final String name, final StateMachine machine) throws IOException {
-        final Path lock = directory.resolve("LOCK");
-        if (Files.notExists(lock)) {
+        final Path current = directory.resolve("CURRENT");
+        if (Files.notExists(current)) {
             throw new IOException("it has no data");
         }
-        // RocksDB locks this file, except when it only reads.
-        try (FileChannel file = FileChannel.open(lock);
+        // RocksDB locks this file, except when it only reads. A copy of the directory may lack it, and is then not in
+        // use.
+        final Path lock = directory.resolve("LOCK");
+        try (FileChannel file = FileChannel.open(Files.exists(lock) ? lock : current);
                 FileLock shared = file.tryLock(0, Long.MAX_VALUE, true)) {
             if (shared == null) {
                 throw new IOException("it is in use. Stop its server first");
