@@ -1,13 +1,12 @@
 package org.gatun.coordination.server;
 
-import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.Objects;
+import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.gatun.coordination.wire.Call;
 import org.gatun.coordination.wire.KeyValue;
@@ -38,6 +37,8 @@ final class QueryScheduler {
         volatile Call call;
 
         private final ClientQueue queue;
+        /** Set once the query has waited. */
+        private @Nullable Prefix prefix;
 
         private Query(final Call call, final CompletableFuture<Reply> reply, final ClientQueue queue) {
             this.call = call;
@@ -46,10 +47,51 @@ final class QueryScheduler {
         }
     }
 
+    /**
+     * The first characters of a string. The hash of each is derived from that of the previous one, so looking up all prefixes of a key
+     * takes time in proportion to its length, whatever the watches are.
+     */
+    private record Prefix(String text, int length, long hash) {
+        /** Random, so that no set of prefixes always collides. */
+        private static final long MULTIPLIER = new SplittableRandom().nextLong() | 1;
+
+        static Prefix empty(final String text) {
+            return new Prefix(text, 0, 0);
+        }
+
+        static Prefix whole(final String text) {
+            Prefix prefix = empty(text);
+            while (!prefix.isWhole()) {
+                prefix = prefix.next();
+            }
+            return prefix;
+        }
+
+        boolean isWhole() {
+            return length == text.length();
+        }
+
+        Prefix next() {
+            return new Prefix(text, length + 1, Long.rotateLeft((hash + text.charAt(length) + 1) * MULTIPLIER, 29));
+        }
+
+        @Override
+        public boolean equals(final @Nullable Object other) {
+            return other instanceof final Prefix that
+                    && length == that.length
+                    && text.regionMatches(0, that.text, 0, length);
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(hash);
+        }
+    }
+
     /** The clients that may have due queries, in the order of their turns. */
     private final SequencedSet<ClientQueue> turns = new LinkedHashSet<>();
     /** By the prefix whose change they wait for. */
-    private final NavigableMap<String, Set<Query>> waiting = new TreeMap<>();
+    private final Map<Prefix, Set<Query>> waiting = new LinkedHashMap<>();
 
     /** Returns a query that is neither due nor waiting. It is forgotten when its future completes. */
     @SuppressWarnings("FutureReturnValueIgnored") // The dependent action does not throw.
@@ -62,9 +104,10 @@ final class QueryScheduler {
     private synchronized void remove(final Query query) {
         query.queue.fresh.remove(query);
         query.queue.woken.remove(query);
-        waiting.computeIfPresent(
-                query.call.request().key(),
-                (prefix, queries) -> queries.remove(query) && queries.isEmpty() ? null : queries);
+        if (query.prefix != null) {
+            waiting.computeIfPresent(
+                    query.prefix, (prefix, queries) -> queries.remove(query) && queries.isEmpty() ? null : queries);
+        }
     }
 
     /** Makes a new query due. The caller must evaluate it, or call {@link #signal}. */
@@ -91,7 +134,8 @@ final class QueryScheduler {
     /** Lets a query wait for a change of a key with its prefix. */
     synchronized void await(final Query query) {
         if (!query.reply.isDone()) {
-            waiting.computeIfAbsent(query.call.request().key(), prefix -> new LinkedHashSet<>())
+            query.prefix = Prefix.whole(query.call.request().key());
+            waiting.computeIfAbsent(query.prefix, prefix -> new LinkedHashSet<>())
                     .add(query);
         }
     }
@@ -99,20 +143,22 @@ final class QueryScheduler {
     /** Makes the queries due that wait for these changes, given the revision before them. */
     synchronized void wake(final List<KeyValue> changes, final long revision) {
         for (final KeyValue change : changes) {
-            // Any prefix of the key that sorts before another string is also a prefix of that.
-            String bound = change.key();
-            for (String found = waiting.floorKey(bound); found != null; found = waiting.floorKey(bound)) {
-                if (bound.startsWith(found)) {
-                    makeDue(Objects.requireNonNull(waiting.remove(found)), revision);
-                }
-                bound = commonPrefix(bound, found);
+            Prefix prefix = Prefix.empty(change.key());
+            if (KeySpace.matches("", change.key())) {
+                wake(prefix, revision);
+            }
+            while (!prefix.isWhole() && !waiting.isEmpty()) {
+                prefix = prefix.next();
+                wake(prefix, revision);
             }
         }
     }
 
-    private static String commonPrefix(final String first, final String second) {
-        final int mismatch = Arrays.mismatch(first.toCharArray(), second.toCharArray());
-        return mismatch < 0 ? first : first.substring(0, mismatch);
+    private void wake(final Prefix prefix, final long revision) {
+        final Set<Query> queries = waiting.remove(prefix);
+        if (queries != null) {
+            makeDue(queries, revision);
+        }
     }
 
     /** Makes all waiting queries due, given a revision up to which nothing has affected them. */

@@ -239,8 +239,15 @@ public final class ServerAgent implements Mailbox.Listener {
         final CompletableFuture<Reply> future = new CompletableFuture<>();
         final boolean hasCapacity = connection.add(call, future);
         future.thenAccept(reply -> {
-            final Position position = request.kind() == Kind.ADMIN ? Position.UNKNOWN : positionOf(reply);
-            connection.respond(new Response(call.number(), position, explain(reply)), request.kind() == Kind.URGENT);
+            try {
+                final Position position = request.kind() == Kind.ADMIN ? Position.UNKNOWN : positionOf(reply);
+                connection.respond(
+                        new Response(call.number(), position, explain(reply)), request.kind() == Kind.URGENT);
+            } catch (final OutOfMemoryError e) {
+                // A later reply must not follow a lost one, because it would make a watch skip that change.
+                connection.close();
+                scheduler.runAfter(0, () -> onFailure(e));
+            }
         });
         // A client limits its commands itself, and needs its ping to detect a silent server.
         if (!hasCapacity && (request.kind() == Kind.WAIT || (request.kind() == Kind.READ && request.op() != Op.PING))) {

@@ -24,6 +24,7 @@ import org.gatun.coordination.wire.Request.Op;
 import org.gatun.coordination.wire.ReservedKeys;
 import org.gatun.coordination.wire.Wire;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class StoreMachineTest {
     private static final String SESSION = ReservedKeys.sessionsOf(1) + "2.3.4";
@@ -177,6 +178,29 @@ class StoreMachineTest {
                         .map(query -> query.call.request().key())
                         .sorted()
                         .toList());
+    }
+
+    @Test
+    void shouldNotWakeAWatchOfAllKeysForAReservedKey() {
+        query(Op.WATCH, "", index, "");
+
+        apply(Op.OPEN, SESSION, 1000);
+
+        assertNull(machine.queries.poll());
+    }
+
+    /** Each of these prefixes shares one more character with the keys, and none matches. A search in sorted order took minutes. */
+    @Test
+    @Timeout(30)
+    void shouldMatchAChangeInATimeThatDoesNotDependOnTheWatches() {
+        final int length = 4000;
+        for (int i = 0; i < length; i++) {
+            query(Op.WATCH, "a".repeat(i) + "0", index, "");
+        }
+        for (int i = 0; i < length; i++) {
+            put("a".repeat(length) + i, Wire.EMPTY);
+        }
+        assertNull(machine.queries.poll());
     }
 
     @Test
