@@ -58,8 +58,10 @@ public final class MapWatch<V> implements AutoCloseable {
     private final Listing content;
     private final StoreWatch changes;
 
-    /** The last page of the content that was returned. */
+    /** The last page of the content that was fetched. */
     private @Nullable Reply page;
+    /** What a poll has fetched, until it has built its result. The next poll returns it if the heap was full in between. */
+    private List<Entry> unreturned = List.of();
 
     MapWatch(final DistributedMap<V> map, final Listing content, final StoreWatch changes) {
         this.map = map;
@@ -79,13 +81,18 @@ public final class MapWatch<V> implements AutoCloseable {
      */
     public List<Change<V>> poll(final Duration timeout) throws InterruptedException {
         changes.checkOpen();
-        List<Entry> entries = List.of();
-        if (page == null || page.hasMore()) {
-            page = page == null ? content.firstPage : content.pageAfter(page);
-            entries = Entry.listOf(page);
+        if (unreturned.isEmpty() && (page == null || page.hasMore())) {
+            final Reply next = page == null ? content.firstPage : content.pageAfter(page);
+            unreturned = Entry.listOf(next);
+            page = next;
         }
-        return (entries.isEmpty() ? changes.poll(timeout) : entries)
-                .stream().map(entry -> new Change<>(map, entry)).toList();
+        if (unreturned.isEmpty()) {
+            unreturned = changes.poll(timeout);
+        }
+        final List<Change<V>> result =
+                unreturned.stream().map(entry -> new Change<>(map, entry)).toList();
+        unreturned = List.of();
+        return result;
     }
 
     /** Ends the watch, and any wait for a change. Idempotent. */
