@@ -94,12 +94,15 @@ public final class Candidacy implements AutoCloseable {
     /**
      * Leaves the election. A running job is interrupted, and finds {@link LockGrant#isHeld} false. It can still use {@link
      * Store#whileHeld}, because the leadership passes on only when it has stopped. Waits up to ten
-     * seconds for that, unless the caller is the job or is interrupted. Idempotent.
+     * seconds for that, unless the caller is the job or is interrupted, or the job has called {@link System#exit}. Idempotent.
      */
     @Override
     public void close() {
         campaigner.interrupt();
-        if (!Thread.currentThread().equals(jobThread)) {
+        final Thread job = jobThread;
+        final boolean jobAwaitsCaller =
+                job != null && (job.equals(Thread.currentThread()) || JobThreads.isExiting(job));
+        if (!jobAwaitsCaller) {
             StoreClient.awaitQuietly(stopped, JobThreads.STOP_TIMEOUT.toNanos());
         }
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.GatunException;
 import org.gatun.Member;
+import org.gatun.coordination.client.JobThreads;
 import org.gatun.coordination.client.StoreClient;
 import org.gatun.coordination.wire.ReservedKeys;
 import org.gatun.coordination.wire.StoreLog;
@@ -114,20 +115,22 @@ public final class LeaderElection {
     /** Returns what the job has thrown, or {@code null}. */
     private @Nullable Throwable lead(final Job job, final LockGrant grant) throws InterruptedException {
         final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-        final Thread thread = client.jobs.start(() -> {
-            try {
-                job.run(grant);
-            } catch (final Throwable e) {
-                failure.set(e);
-            }
-        });
+        final Thread thread = client.jobs.start(
+                () -> {
+                    try {
+                        job.run(grant);
+                    } catch (final Throwable e) {
+                        failure.set(e);
+                    }
+                },
+                () -> grant.isResigning = true);
         boolean isInterrupted = false;
         boolean isLinked = false;
         int repeats = 0;
         // The grant must outlive the job, even after an interrupt or an error.
-        while (thread.isAlive()) {
+        while (client.isShuttingDown() ? JobThreads.isRunning(thread) : thread.isAlive()) {
             try {
-                final boolean mustStop = isInterrupted || grant.isGone();
+                final boolean mustStop = !grant.isHeld();
                 if (!isLinked) {
                     isLinked = true;
                     grant.released.whenComplete((value, loss) -> thread.interrupt());

@@ -54,7 +54,7 @@ import org.gatun.spi.Mailbox;
  * directories. If it is then recovered, restored or created again, a client that has used it before throws that for good.
  *
  * <p>The client survives an {@link OutOfMemoryError}, and continues once the heap has space again. A call that throws that
- * error may still take effect.
+ * error may still take effect. A server or an engine in the same JVM does not survive it.
  *
  * <p>The client has its own threads, which no listener can delay. Thread-safe.
  */

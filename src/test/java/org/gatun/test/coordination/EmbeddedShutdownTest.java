@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.gatun.Gatun;
 import org.gatun.coordination.LockGrant;
 import org.gatun.coordination.Store;
@@ -41,13 +42,13 @@ class EmbeddedShutdownTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"signal", "exit"})
+    @ValueSource(strings = {"signal", "exit", "polling job"})
     void shouldLeaveAfterTheHooksAndReleaseAfterTheHolders(final String mode) throws Exception {
         final Process process = start(mode);
         final List<String> events = new ArrayList<>();
         try {
             process.inputReader().lines().forEach(line -> {
-                if (line.equals("> leading") && mode.equals("signal")) {
+                if (line.equals("> leading") && !mode.equals("exit")) {
                     process.toHandle().destroy();
                 }
                 if (line.startsWith("> ") || line.startsWith("Exception")) {
@@ -85,6 +86,8 @@ class EmbeddedShutdownTest {
     static final class Program {
         private static final Duration WORK = Duration.ofMillis(300);
 
+        private static final int HOOKS = 8;
+
         private Program() {}
 
         public static void main(final String[] arguments) throws Exception {
@@ -103,20 +106,33 @@ class EmbeddedShutdownTest {
                 new File(arguments[2], "absent").deleteOnExit();
                 work("> the hook has written", () -> store.put("last", new byte[1]));
             }));
+            // The order of hooks is arbitrary, so with several, some come before the engine's and some after it.
+            for (int i = 0; i < HOOKS; i++) {
+                Runtime.getRuntime()
+                        .addShutdownHook(Thread.ofPlatform().unstarted(() -> store.put("early", new byte[1])));
+            }
             final LockGrant plain = store.lock("plain").acquire();
             plain.whenLost().thenRun(() -> {
                 work("> the holder stops", () -> {});
                 plain.close();
             });
-            store.election("job").run(_ -> {
+            store.election("job").run(grant -> {
                 System.out.println("> leading");
                 if (arguments[0].equals("exit")) {
                     Thread.startVirtualThread(() -> System.exit(0));
                 }
+                if (arguments[0].equals("polling job")) {
+                    while (grant.isHeld()) {
+                        Thread.interrupted();
+                        LockSupport.parkNanos(WORK.toNanos());
+                    }
+                    work("> the job stops", () -> {});
+                    return;
+                }
                 try {
                     new CountDownLatch(1).await();
                 } catch (final InterruptedException e) {
-                    work("> the job stops", () -> {});
+                    work("> the job stops", new File(arguments[2], "absent")::deleteOnExit);
                 }
             });
         }

@@ -132,7 +132,12 @@ public final class ClientSession {
         try {
             cause.complete(reason);
             bound.forEach(future -> future.completeExceptionally(cause.join()));
-            client.sessions.remove(this);
+            if (requests.isEmpty()) {
+                client.sessions.remove(this);
+            } else {
+                // A shutdown must still wait for its holders.
+                client.scheduler.runAfter(marginNs, () -> client.sessions.remove(this));
+            }
         } catch (final OutOfMemoryError e) {
             client.onFailure(e);
         }
@@ -145,11 +150,15 @@ public final class ClientSession {
         }
     }
 
-    /** Waits until all locks are released, or the margin has passed since the session has ended. */
-    void awaitHolders(final long endedNs) {
-        while (!requests.stream().allMatch(LockRequest::isReleased) && System.nanoTime() - endedNs < marginNs) {
+    /** Waits until all locks are released, and returns false if the margin since the end of the session passes first. */
+    boolean awaitHolders(final long endedNs) {
+        while (!requests.stream().allMatch(LockRequest::isReleased)) {
+            if (System.nanoTime() - endedNs >= marginNs) {
+                return false;
+            }
             LockSupport.parkNanos(RELEASE_POLL_NS);
         }
+        return true;
     }
 
     /** Runs an action when the session has ended, with whether {@link #close} has ended it. */

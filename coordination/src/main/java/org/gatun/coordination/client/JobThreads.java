@@ -2,9 +2,9 @@ package org.gatun.coordination.client;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.coordination.wire.StoreLog;
@@ -18,18 +18,22 @@ public final class JobThreads {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final String name;
-    private final Set<Thread> threads = new HashSet<>();
+    /** The threads, each with the action that asks its job to stop. */
+    private final Map<Thread, Runnable> threads = new HashMap<>();
+
     private boolean isClosed;
+    private long deadlineNs;
 
     public JobThreads(final String name) {
         this.name = name;
     }
 
-    public synchronized Thread start(final Runnable job) {
+    /** Starts a job. Closing runs {@code onStop}, which must not block, before it interrupts the job. */
+    public synchronized Thread start(final Runnable job, final Runnable onStop) {
         checkOpen();
-        threads.removeIf(thread -> !thread.isAlive());
+        threads.keySet().removeIf(thread -> !thread.isAlive());
         final Thread thread = Thread.ofPlatform().name("gatun-leader").unstarted(job);
-        threads.add(thread);
+        threads.put(thread, onStop);
         thread.start();
         return thread;
     }
@@ -41,22 +45,27 @@ public final class JobThreads {
     }
 
     /**
-     * Interrupts the jobs other than the caller's, and waits for them until the timeout, even after an interrupt.
+     * Interrupts the jobs other than the caller's, and waits for them until the timeout of the first call, even after an interrupt.
      *
      * @return whether they have stopped
      */
     public boolean close() {
         final List<Thread> others;
+        final long endNs;
         synchronized (this) {
-            isClosed = true;
+            if (!isClosed) {
+                isClosed = true;
+                deadlineNs = System.nanoTime() + STOP_TIMEOUT.toNanos();
+            }
+            endNs = deadlineNs;
             threads.remove(Thread.currentThread());
-            others = List.copyOf(threads);
+            threads.values().forEach(Runnable::run);
+            others = List.copyOf(threads.keySet());
         }
         others.forEach(Thread::interrupt);
-        final long deadlineNs = System.nanoTime() + STOP_TIMEOUT.toNanos();
         boolean isInterrupted = false;
         for (final Thread thread : others) {
-            while (isRunning(thread) && deadlineNs - System.nanoTime() > 0) {
+            while (isRunning(thread) && endNs - System.nanoTime() > 0) {
                 try {
                     thread.join(POLL_INTERVAL);
                 } catch (final InterruptedException e) {
@@ -77,9 +86,13 @@ public final class JobThreads {
     }
 
     /** A job that has called {@link System#exit} has stopped too, although its thread lives until the JVM halts. */
-    private static boolean isRunning(final Thread thread) {
-        return thread.isAlive()
-                && Stream.of(thread.getStackTrace())
-                        .noneMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
+    public static boolean isRunning(final Thread thread) {
+        return thread.isAlive() && !isExiting(thread);
+    }
+
+    /** Returns whether a thread has called {@link System#exit}, and so waits for the shutdown hooks. */
+    public static boolean isExiting(final Thread thread) {
+        return Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
     }
 }

@@ -56,7 +56,7 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
     public final String name;
     public final JobThreads jobs;
     public final Scheduler scheduler = new Scheduler("gatun-store", this::onFailure);
-    /** The sessions that have not ended. */
+    /** The sessions that are open, or whose holders may still be stopping. Its monitor guards {@link #lockSession}. */
     public final Set<ClientSession> sessions = ConcurrentHashMap.newKeySet();
     /** Makes the keys of sessions and locks unique. */
     public final AtomicLong sequence = new AtomicLong();
@@ -449,11 +449,10 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
             final List<ClientSession> ending = List.copyOf(sessions);
             final long stoppedNs = System.nanoTime();
             if (stop(new GatunException("store " + name + " is closed", CsError.BAD_HANDLE))) {
-                if (isShuttingDown && haveJobsStopped) {
-                    // The application has not asked for this, so its other holders may still be at work.
-                    ending.forEach(session -> session.awaitHolders(stoppedNs));
-                }
-                if (haveJobsStopped && sequence.get() > 0 && mailbox().isConnected()) {
+                // The application has not asked for a shutdown, so its other holders may still be at work.
+                final boolean haveAllStopped = haveJobsStopped
+                        && (!isShuttingDown || ending.stream().allMatch(session -> session.awaitHolders(stoppedNs)));
+                if (haveAllStopped && sequence.get() > 0 && mailbox().isConnected()) {
                     awaitQuietly(
                             call(new Request(Op.RELEASE, ReservedKeys.sessionsOf(self().incarnation()), 0)),
                             CLOSE_STALL_BOUNDS * withSelector(ServerSelector::stallBoundNs));
