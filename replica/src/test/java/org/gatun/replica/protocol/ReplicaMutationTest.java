@@ -64,7 +64,7 @@ class ReplicaMutationTest {
                 mutant("protocol.EpochState", "Math.min(vote, received)", "vote", durable, 3),
                 mutant(
                         "protocol.EpochState",
-                        "stable > announced || stable >= 0 && context.outcomes.lastIndex() > announcedIndex",
+                        "stable > announced || (stable >= 0 && context.outcomes.lastIndex() > announcedIndex)",
                         "false",
                         "ReplicaStallTest#shouldRepairLostVotesAtTheNextTick"),
                 mutant("protocol.EpochState", "entry.end().index() > context.log.length()", "true", durable, 5),
