@@ -177,12 +177,14 @@ public final class CommitPhase {
      * Accepting the later token is the same as a token timeout just before it.
      */
     private boolean startsCommit() {
-        return (ring.state() == RingState.GATHER
-                        || (ring.state() == RingState.COMMIT && ring.offers(ProtocolExtension.LINK_STATE)))
-                && incoming.members.isEqualTo(proposal.candidates())
-                && Long.compareUnsigned(incoming.ringSeq, ring.seq()) > 0
-                && incoming.index < incoming.members.size()
-                && incoming.members.get(incoming.index) == ring.myId;
+        final boolean mayRestartCommit = ring.state() == RingState.COMMIT && ring.offers(ProtocolExtension.LINK_STATE);
+        if (ring.state() != RingState.GATHER && !mayRestartCommit) {
+            return false;
+        }
+        final boolean isLaterRing = Long.compareUnsigned(incoming.ringSeq, ring.seq()) > 0;
+        final boolean isForThisNode =
+                incoming.index < incoming.members.size() && incoming.members.get(incoming.index) == ring.myId;
+        return incoming.members.isEqualTo(proposal.candidates()) && isLaterRing && isForThisNode;
     }
 
     public void onCommitToken(final Frame frame, final long nowNs, final OrfTokenSource tokenSource) {
@@ -197,10 +199,9 @@ public final class CommitPhase {
         }
         switch (ring.state()) {
             case COMMIT -> {
-                if (ring.isMyRing(incoming.ringRep, incoming.ringSeq)
-                        && incoming.index == incoming.members.size()
-                        && incoming.members.isEqualTo(ring.newMembers())
-                        && isOwnEntryIntact()) {
+                final boolean hasVisitedAll =
+                        incoming.index == incoming.members.size() && incoming.members.isEqualTo(ring.newMembers());
+                if (ring.isMyRing(incoming.ringRep, incoming.ringSeq) && hasVisitedAll && isOwnEntryIntact()) {
                     token.decode(frame);
                     sendToken(nowNs);
                     tokenSource.beginRing();
@@ -212,10 +213,10 @@ public final class CommitPhase {
             }
             case RECOVERY -> {
                 // A duplicate from the first rotation does not show that the second is complete.
-                if (ring.isRep()
-                        && !originatedOrfToken
-                        && ring.isMyRing(incoming.ringRep, incoming.ringSeq)
-                        && (ring.hasCMember() || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq))) {
+                final boolean endsSecondRotation =
+                        ring.hasCMember() || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq);
+                final boolean mustOriginateToken = ring.isRep() && !originatedOrfToken;
+                if (mustOriginateToken && ring.isMyRing(incoming.ringRep, incoming.ringSeq) && endsSecondRotation) {
                     originatedOrfToken = true;
                     tokenSource.originate(nowNs);
                 }

@@ -104,17 +104,18 @@ final class ConnectivityGraph {
                 status[a][b] = a == b ? PeerStatus.CLEAN : worse(heardBy(a, b), heardBy(b, a));
                 final boolean broken =
                         status[a][b] == PeerStatus.SILENT && (reports(a, b, GATHERING) || reports(b, a, GATHERING));
-                ringOf[a].set(
-                        b,
-                        a == b
-                                || (reports(a, b, MEMBER)
-                                        && !broken
-                                        && (advertisements[b] == null
-                                                || advertisements[b].ringSeq() == advertisements[a].ringSeq())));
+                ringOf[a].set(b, a == b || (!broken && reportsSameRing(a, b)));
             }
         }
         nextRings = partition(gathering, false);
         mergeable = ownClique(true);
+    }
+
+    /** Returns whether one node reports another as a member, and that node reports no other ring. */
+    private boolean reportsSameRing(final int reporter, final int subject) {
+        return reports(reporter, subject, MEMBER)
+                && (advertisements[subject] == null
+                        || advertisements[subject].ringSeq() == advertisements[reporter].ringSeq());
     }
 
     /** Returns true if this connectivity graph is still valid for the given inputs, so that it need not be rebuilt. */
@@ -122,9 +123,11 @@ final class ConnectivityGraph {
             final TotemParameters parametersNow,
             final NodeSet candidatesNow,
             final List<LinkStateAdvertisement> recentNow) {
-        return parameters == parametersNow
-                && candidates.isEqualTo(candidatesNow)
-                && recent.size() == recentNow.size()
+        return parameters == parametersNow && candidates.isEqualTo(candidatesNow) && hasSameAdvertisements(recentNow);
+    }
+
+    private boolean hasSameAdvertisements(final List<LinkStateAdvertisement> recentNow) {
+        return recent.size() == recentNow.size()
                 && IntStream.range(0, recent.size()).allMatch(i -> recent.get(i).hasSameContent(recentNow.get(i)));
     }
 
@@ -178,10 +181,10 @@ final class ConnectivityGraph {
     private BitSet latestMajorityRing() {
         int latest = -1;
         for (int a = 0; a < ringOf.length; a++) {
-            if (advertisements[a] != null
+            final boolean reportsMajority = advertisements[a] != null
                     && parameters.isMajority(parameters.votesOf(
-                            ringOf[a].stream().map(nodes::get).toArray()))
-                    && (latest < 0 || advertisements[a].ringSeq() > advertisements[latest].ringSeq())) {
+                            ringOf[a].stream().map(nodes::get).toArray()));
+            if (reportsMajority && (latest < 0 || advertisements[a].ringSeq() > advertisements[latest].ringSeq())) {
                 latest = a;
             }
         }
@@ -269,14 +272,13 @@ final class ConnectivityGraph {
         final int otherRank = nextRings.rankOf(other);
         final boolean isInSameRing = reports(me, other, MEMBER) && !hasMovedOn(candidate);
         if (myRank >= otherRank) {
-            return myRank > otherRank
-                    && (hasRingTimedOut || !isInSameRing)
-                    && hasTimedOutLink(me, nextRings.cliques.get(otherRank));
+            final boolean mayLeave = hasRingTimedOut || !isInSameRing;
+            return myRank > otherRank && mayLeave && hasTimedOutLink(me, nextRings.cliques.get(otherRank));
         }
         final BitSet clique = nextRings.cliques.get(myRank);
-        return clique.stream().anyMatch(mate -> reports(mate, other, LEFT))
-                || hasTimedOutAtAll(other, clique)
-                || (!isInSameRing && hasTimedOutLink(other, clique));
+        final boolean isGivenUp =
+                clique.stream().anyMatch(mate -> reports(mate, other, LEFT)) || hasTimedOutAtAll(other, clique);
+        return isGivenUp || (!isInSameRing && hasTimedOutLink(other, clique));
     }
 
     /** Returns true if a candidate is outside this node's next ring, and a node of that ring has its exit notice. */
@@ -292,9 +294,11 @@ final class ConnectivityGraph {
      */
     private boolean hasTimedOutAtAll(final int subject, final BitSet clique) {
         return clique.stream().anyMatch(mate -> hasTimedOut(mate, subject))
-                && clique.stream()
-                        .allMatch(mate -> hasTimedOut(mate, subject)
-                                || (!reports(mate, subject, MEMBER) && status[mate][subject] == PeerStatus.SILENT));
+                && clique.stream().allMatch(mate -> hasTimedOut(mate, subject) || isSilentNonMember(mate, subject));
+    }
+
+    private boolean isSilentNonMember(final int reporter, final int subject) {
+        return !reports(reporter, subject, MEMBER) && status[reporter][subject] == PeerStatus.SILENT;
     }
 
     private boolean hasTimedOutLink(final int vertex, final BitSet clique) {

@@ -171,11 +171,12 @@ public final class FencingDeadline {
      * that it has none, and a merge could interrupt that ring. But it does not leave members that were evicted with it.
      */
     void onProposal(final NodeSet candidates, final long nowNs) {
-        if (state == State.RUNNING
-                && isEvicted
-                && Arrays.stream(candidates.toArray())
-                        .allMatch(id -> id == ring.myId || !members.contains(id) || movedOn.contains(id))
-                && ring.quorumRule().apply(candidates.toArray()) == QuorumRule.Outcome.LOST) {
+        if (state != State.RUNNING || !isEvicted) {
+            return;
+        }
+        final boolean isEvictedAlone = Arrays.stream(candidates.toArray())
+                .allMatch(id -> id == ring.myId || !members.contains(id) || movedOn.contains(id));
+        if (isEvictedAlone && ring.quorumRule().apply(candidates.toArray()) == QuorumRule.Outcome.LOST) {
             expire(nowNs);
         }
     }
@@ -246,7 +247,8 @@ public final class FencingDeadline {
         if (usesLinkState && !awaitsDevice() && mayWait(soonNs(nowNs))) {
             graceNs = soonNs(nowNs);
         }
-        if (nowNs - deadlineNs < 0 || mayWait(nowNs) || (!isEvicted && nowNs - graceNs < 0)) {
+        final boolean isInGracePeriod = !isEvicted && nowNs - graceNs < 0;
+        if (nowNs - deadlineNs < 0 || mayWait(nowNs) || isInGracePeriod) {
             scheduleCheck(nowNs);
             return false;
         }
@@ -261,7 +263,8 @@ public final class FencingDeadline {
      * instead of each alone. Their deadlines differ by one token hold at most, which is shorter than that period.
      */
     boolean expiresSoonInMinority(final long nowNs) {
-        return state == State.RUNNING && !isEvicted && soonNs(nowNs) - deadlineNs >= 0 && !mayWait(soonNs(nowNs));
+        final boolean expiresSoon = state == State.RUNNING && soonNs(nowNs) - deadlineNs >= 0;
+        return expiresSoon && !isEvicted && !mayWait(soonNs(nowNs));
     }
 
     /** Returns the time one retransmission period from now. */
@@ -277,8 +280,9 @@ public final class FencingDeadline {
         final NodeSet present = new NodeSet();
         for (int i = 0; i < partners.size(); i++) {
             final int nodeId = partners.get(i);
-            if ((nodeId == ring.myId || presentUntilNs[i] - nowNs > 0)
-                    && (others == QuorumRule.Outcome.LOST || !movedOn.contains(nodeId))) {
+            final boolean isPresent = nodeId == ring.myId || presentUntilNs[i] - nowNs > 0;
+            final boolean isInOtherQuorum = others != QuorumRule.Outcome.LOST && movedOn.contains(nodeId);
+            if (isPresent && !isInOtherQuorum) {
                 present.add(nodeId);
             }
         }

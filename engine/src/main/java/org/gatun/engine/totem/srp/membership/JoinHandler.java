@@ -102,10 +102,8 @@ public final class JoinHandler {
      * cannot show either, and a replayed one shows it only once.
      */
     private boolean outgrowsNewRing() {
-        if (!membership.usesLinkState()
-                || filter.isStale(join.systemFrom, join.ringSeq)
-                || join.leave
-                || join.withdraws()) {
+        final boolean isDeparture = join.leave || join.withdraws();
+        if (!membership.usesLinkState() || filter.isStale(join.systemFrom, join.ringSeq) || isDeparture) {
             return false;
         }
         return ring.newMembers().contains(join.systemFrom)
@@ -118,13 +116,14 @@ public final class JoinHandler {
      * one. It will never accept the token, and waiting for the token timeout would only prolong this node's quorum.
      */
     private boolean precludesNewRing() {
-        return !membership.usesLinkState()
-                && join.failed.contains(ring.myId)
-                && join.proc.size() - join.failed.size() > 1
-                && ring.members().contains(join.systemFrom)
-                && ring.newMembers().contains(join.systemFrom)
-                && Long.compareUnsigned(join.ringSeq, ring.oldRing.seq()) >= 0
-                && linkState.othersHaveMajority();
+        final boolean proposesOtherRing = join.failed.contains(ring.myId) && join.proc.size() - join.failed.size() > 1;
+        if (membership.usesLinkState() || !proposesOtherRing) {
+            return false;
+        }
+        final boolean isFromMember =
+                ring.members().contains(join.systemFrom) && ring.newMembers().contains(join.systemFrom);
+        final boolean isCurrent = Long.compareUnsigned(join.ringSeq, ring.oldRing.seq()) >= 0;
+        return isFromMember && isCurrent && linkState.othersHaveMajority();
     }
 
     /**
@@ -154,9 +153,7 @@ public final class JoinHandler {
             if (membership.agree(join, nowNs)) {
                 return;
             }
-        } else if (!(join.proc.isSubsetOf(proposal.procList()) && join.failed.isSubsetOf(proposal.failedList()))
-                && !proposal.failedList().contains(from)
-                && from != ring.myId) {
+        } else if (addsToProposal() && !proposal.failedList().contains(from) && from != ring.myId) {
             // This node's own joins carry nothing new, and a forged one must not make it fail itself.
             proposal.restrict(join);
             final boolean gainedNodes = proposal.addAll(join.proc);
@@ -184,6 +181,10 @@ public final class JoinHandler {
         if (ring.state() == RingState.OPERATIONAL) {
             membership.enterGather(GatherReason.JOIN_IN_OPERATIONAL, nowNs);
         }
+    }
+
+    private boolean addsToProposal() {
+        return !join.proc.isSubsetOf(proposal.procList()) || !join.failed.isSubsetOf(proposal.failedList());
     }
 
     /** Adopts the failed list of a member, or fails a sender that has failed this node. Returns true on a change. */

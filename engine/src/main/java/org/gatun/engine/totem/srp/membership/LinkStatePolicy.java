@@ -261,12 +261,10 @@ final class LinkStatePolicy {
 
             final boolean unwanted = ring.members().contains(nodeId)
                     ? hasMovedOnForGood(nodeId, nowNs)
-                    : (hasWaited || excludedByPeers.contains(nodeId))
-                            && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
-            if (unwanted
-                    || (ring.state() != RingState.OPERATIONAL
-                            && (graph.isSeparated(nodeId, detector.hasTimeoutElapsed(nowNs))
-                                    || (isOutOfTime && !graph.isInNextRing(nodeId))))) {
+                    : (hasWaited || excludedByPeers.contains(nodeId)) && !canJoinNextRing(nodeId);
+            final boolean isForming = ring.state() != RingState.OPERATIONAL;
+            final boolean isTooLate = isForming && isOutOfTime && !graph.isInNextRing(nodeId);
+            if (unwanted || isTooLate || isSeparatedWhileForming(nodeId, nowNs)) {
                 excluded.add(nodeId);
             } else if (graph.hasExited(nodeId)) {
                 reportedExits.add(nodeId);
@@ -280,6 +278,14 @@ final class LinkStatePolicy {
                 }
             }
         }
+    }
+
+    private boolean canJoinNextRing(final int nodeId) {
+        return graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId);
+    }
+
+    private boolean isSeparatedWhileForming(final int nodeId, final long nowNs) {
+        return ring.state() != RingState.OPERATIONAL && graph.isSeparated(nodeId, detector.hasTimeoutElapsed(nowNs));
     }
 
     /** Returns true if a member has installed a later ring without this node, and is not about to merge again. */
@@ -373,9 +379,8 @@ final class LinkStatePolicy {
         if (detector.isDuplicate(nodeId, nowNs)) {
             return false;
         }
-        if (!prober.isActive(nowNs)
-                || !detector.supports(nodeId, ProtocolExtension.LINK_STATE)
-                || (graph != null && graph.canMergeWith(nodeId))) {
+        final boolean hasLinkState = prober.isActive(nowNs) && detector.supports(nodeId, ProtocolExtension.LINK_STATE);
+        if (!hasLinkState || (graph != null && graph.canMergeWith(nodeId))) {
             return true;
         }
         // Keep probing: once probing has ended, the node would be admitted without a check of its links.

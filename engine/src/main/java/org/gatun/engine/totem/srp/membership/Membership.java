@@ -325,10 +325,14 @@ public final class Membership {
      * does. It then expires one retransmission period early, so that the nodes give up their quorum together, not each alone.
      */
     private boolean wouldAgreeTooLate(final long nowNs) {
-        return ring.state() == RingState.GATHER
-                && ring.timers.isDue(RingTimers.CONSENSUS, deadline.soonNs(nowNs))
-                && deadline.expiresSoonInMinority(nowNs)
-                && !proposal.isAgreed(failedToReceive)
+        final boolean timesOutSoon =
+                ring.state() == RingState.GATHER && ring.timers.isDue(RingTimers.CONSENSUS, deadline.soonNs(nowNs));
+        return timesOutSoon && deadline.expiresSoonInMinority(nowNs) && isPartlyAgreed();
+    }
+
+    /** Returns whether some of the other candidates have agreed to the proposal, but not all. */
+    private boolean isPartlyAgreed() {
+        return !proposal.isAgreed(failedToReceive)
                 && Arrays.stream(proposal.candidates().toArray())
                         .anyMatch(id -> id != ring.myId && proposal.hasAgreed(id));
     }
@@ -359,7 +363,8 @@ public final class Membership {
      */
     public void onExitNotice(final byte[] noticeHash, final long nowNs) {
         final int nodeId = detector.takeCommitment(noticeHash);
-        if (nodeId != 0 && nodeId != ring.myId && usesLinkState() && detector.onExit(nodeId)) {
+        final boolean isOfPeer = nodeId != 0 && nodeId != ring.myId;
+        if (isOfPeer && usesLinkState() && detector.onExit(nodeId)) {
             ring.trace.memberExited(nodeId, noticeHash);
             if (!applyExclusions(GatherReason.MEMBER_EXITED, nowNs)
                     && ring.newMembers().contains(nodeId)) {
@@ -450,10 +455,9 @@ public final class Membership {
     }
 
     boolean admits(final int nodeId, final long nowNs) {
-        if (deadline.hasExpired()
-                || (ring.state() == RingState.OPERATIONAL
-                        && !proposal.procList().contains(nodeId)
-                        && mergeBackoff.isActive(nowNs))) {
+        final boolean wouldStartMerge =
+                ring.state() == RingState.OPERATIONAL && !proposal.procList().contains(nodeId);
+        if (deadline.hasExpired() || (wouldStartMerge && mergeBackoff.isActive(nowNs))) {
             return false;
         }
         return !usesLinkState() || proposal.procList().contains(nodeId) || linkState.admits(nodeId, nowNs);

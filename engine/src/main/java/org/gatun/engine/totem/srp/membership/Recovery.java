@@ -166,10 +166,11 @@ public final class Recovery {
      * installed it. In a ring with a C member they are dropped, as in C corosync.
      */
     void abort() {
+        final boolean mayBeInstalledElsewhere =
+                retransFlgCount >= QUIET_VISITS && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru());
         if (ring.state() == RingState.RECOVERY
                 && ring.supports(ProtocolExtension.SAFE_DELIVERY)
-                && retransFlgCount >= QUIET_VISITS
-                && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
+                && mayBeInstalledElsewhere) {
             receiveWindow.keepRecovered(transMembers);
             keptRing = hasTransitionalQuorum() ? ring.id() : null;
         }

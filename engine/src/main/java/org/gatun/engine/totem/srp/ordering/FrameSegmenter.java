@@ -106,7 +106,9 @@ public final class FrameSegmenter {
         final int length = frame.getInt(LENGTH);
         final int position = frame.getInt(POSITION);
         final int count = frame.length() - BYTES;
-        if (length < count || length > FramePool.FRAME_MAX || position < 0 || position > length - count) {
+        final boolean isLengthValid = length >= count && length <= FramePool.FRAME_MAX;
+        final boolean isPositionValid = position >= 0 && position <= length - count;
+        if (!isLengthValid || !isPositionValid) {
             ring.counters.rxMsgDropped++;
             return null;
         }

@@ -242,10 +242,8 @@ public final class McastSender {
      *     losses.
      */
     public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
-        if (awaitsFeedback
-                && !mayHaveBeenHeld
-                && ring.state() == RingState.OPERATIONAL
-                && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
+        final boolean bringsFeedback = awaitsFeedback && !mayHaveBeenHeld;
+        if (bringsFeedback && ring.state() == RingState.OPERATIONAL && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
             congestion.onFeedback(token, seqAtLastVisit, ring.lossRecovery.wasTokenLost(token.delays));
         }
         prepaid = false;
@@ -302,7 +300,8 @@ public final class McastSender {
                 ring.state() == RingState.OPERATIONAL ? sendQueue().packets.size() : 0;
         final boolean isLightSender = queued > 0 && queued <= ring.parameters().maxMessages();
         final int limit = congestion.retransmitLimit(allowed, queued);
-        int served = stalled && limit > 0 && !ring.hasCMember() && serveInSegments(token) ? 1 : 0;
+        final boolean triesSegments = stalled && limit > 0 && !ring.hasCMember();
+        int served = triesSegments && serveInSegments(token) ? 1 : 0;
         int i = 0;
         while (i < token.entries && served < limit) {
             final Frame frame = requestedFrame(token, i);
@@ -403,10 +402,7 @@ public final class McastSender {
         int sent = 0;
         final int firstSeq = token.seq;
         final int lastSeq = edge + left;
-        while (!token.parked
-                && (sent < left || isFurtherPart)
-                && SequenceNumbers.less(token.seq, lastSeq)
-                && receiveWindow.isInWindow(token.seq + 1)) {
+        while ((sent < left || isFurtherPart) && mayNumberNext(token, lastSeq)) {
             final int restartLength = recovering ? 0 : nextRestartLength();
             final PooledFrame frame = recovering ? recoveryFrames.wrapNext() : nextFrame(restartLength);
             if (frame == null) {
@@ -425,6 +421,11 @@ public final class McastSender {
         token.backlog += cbl - pbl;
         trc = total;
         pbl = cbl;
+    }
+
+    /** Returns whether the token may give out its next sequence number, given the last one that flow control allows. */
+    private boolean mayNumberNext(final OrfToken token, final int lastSeq) {
+        return !token.parked && SequenceNumbers.less(token.seq, lastSeq) && receiveWindow.isInWindow(token.seq + 1);
     }
 
     /**
@@ -480,11 +481,10 @@ public final class McastSender {
      * @param request the acknowledgement that a uniform message requests, or 0
      */
     private void multicastNew(final PooledFrame frame, final int seq, final int request, final long nowNs) {
-        if (ring.state() == RingState.OPERATIONAL
-                && !waitingTransAck
-                && ring.usesReservations()
-                && ring.quorumRule().hasQuorumToLose()
-                && !ring.quorumRule().allowsDisjointQuorums()) {
+        final boolean isSynchronised = ring.state() == RingState.OPERATIONAL && !waitingTransAck;
+        final boolean hasExclusiveQuorum =
+                ring.quorumRule().hasQuorumToLose() && !ring.quorumRule().allowsDisjointQuorums();
+        if (isSynchronised && ring.usesReservations() && hasExclusiveQuorum) {
             McastMessage.setUniform(frame, seq, dependency(), receiveWindow.aru(), request);
         }
         lastSent = seq;
@@ -526,8 +526,9 @@ public final class McastSender {
      */
     public boolean isBusy() {
         final SendQueue queue = sendQueue();
-        return waitingTransAck
-                || (queue.packets.size() > 1 && (queue.hasSeveralMessages || queuedBytes() > congestion.window()));
+        final boolean hasBacklog =
+                queue.packets.size() > 1 && (queue.hasSeveralMessages || queuedBytes() > congestion.window());
+        return waitingTransAck || hasBacklog;
     }
 
     /** Estimates the length of the queued packets. All but the last are usually full. */
@@ -553,8 +554,8 @@ public final class McastSender {
      * gather again on the first of them, before its own synchronisation is complete, and deliver nothing in between.
      */
     private boolean isQuiet(final long nowNs) {
-        return ring.isIsolated(nowNs)
-                || (waitingTransAck && ring.newMembers().size() == 1 && ring.offers(ProtocolExtension.LINK_STATE));
+        final boolean synchronisesAlone = waitingTransAck && ring.newMembers().size() == 1;
+        return ring.isIsolated(nowNs) || (synchronisesAlone && ring.offers(ProtocolExtension.LINK_STATE));
     }
 
     private boolean isSplitting() {
@@ -572,12 +573,10 @@ public final class McastSender {
         }
         final int frameLength = Math.max(MIN_SPLIT_LENGTH, ring.network.maxUnfragmentedLength());
         final int retained = receiveWindow.aru() - receiveWindow.lastReleased();
-        final boolean splits = splitter != null
-                && !waitingTransAck
-                && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
-                && !congestion.passes(packetLength)
-                && retained < SortQueue.SIZE / (ring.hasCMember() ? 16 : 4)
+        final boolean maySplit = splitter != null && !waitingTransAck && ring.offers(ProtocolExtension.FAST_RETRANSMIT);
+        final boolean hasCapacity = retained < SortQueue.SIZE / (ring.hasCMember() ? 16 : 4)
                 && frames.remaining(frameLength) > SortQueue.SIZE / 16;
+        final boolean splits = maySplit && !congestion.passes(packetLength) && hasCapacity;
         return splits ? Math.min(netMtu, frameLength - McastMessage.LENGTH) : netMtu;
     }
 

@@ -300,9 +300,9 @@ public final class ReceiveWindow {
      * this node's own messages have not been passed to it yet, but not if an agreed one awaits a quorum.
      */
     public boolean isDeliveryBlocked() {
-        return ring.state() == RingState.OPERATIONAL
-                && SequenceNumbers.less(highDelivered, myAru)
-                && (!awaitsQuorum() || McastMessage.isSafe(regular.get(highDelivered + 1)));
+        final boolean hasUndelivered =
+                ring.state() == RingState.OPERATIONAL && SequenceNumbers.less(highDelivered, myAru);
+        return hasUndelivered && (!awaitsQuorum() || McastMessage.isSafe(regular.get(highDelivered + 1)));
     }
 
     /**

@@ -92,10 +92,14 @@ final class RecoveryFrames {
      * fails.
      */
     void skipRetransmitted() {
-        while (remaining > 0 && (!old.contains(next) || (skipsResent && retransmitted[next & MASK]))) {
+        while (remaining > 0 && !needsRetransmission(next)) {
             remaining -= old.contains(next) ? 1 : 0;
             next++;
         }
+    }
+
+    private boolean needsRetransmission(final int seq) {
+        return old.contains(seq) && !(skipsResent && retransmitted[seq & MASK]);
     }
 
     /**
@@ -219,9 +223,10 @@ final class RecoveryFrames {
 
     /** Points {@link #inner} at a frame's content, and returns whether that is a message in the old ring's window. */
     private boolean unwrapOld(final Frame frame) {
-        return inner.wrapContent(frame, McastMessage.LENGTH).length() >= McastMessage.LENGTH
-                && inner.isValid()
-                && inner.type() == TotemHeader.MCAST
+        inner.wrapContent(frame, McastMessage.LENGTH);
+        final boolean isMessage =
+                inner.length() >= McastMessage.LENGTH && inner.isValid() && inner.type() == TotemHeader.MCAST;
+        return isMessage
                 && inner.hasRingId(McastMessage.RING_ID, oldRing.rep(), oldRing.seq())
                 && old.inRange(McastMessage.seq(inner));
     }

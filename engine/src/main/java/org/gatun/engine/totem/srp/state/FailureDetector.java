@@ -177,9 +177,8 @@ public final class FailureDetector {
         final PeerStatus before = status(peer, nowNs);
         final int distance = probe.sequence() - peer.sequence;
         // After a pause this node reads old probes late, so a long gap need not follow a silence.
-        final boolean wasOutage = distance > SILENT_INTERVALS
-                || (before == PeerStatus.SILENT
-                        && (distance > SILENT_INTERVALS / 2 || nowNs - peer.heardNs >= timeoutNs()));
+        final boolean confirmsSilence = distance > SILENT_INTERVALS / 2 || nowNs - peer.heardNs >= timeoutNs();
+        final boolean wasOutage = distance > SILENT_INTERVALS || (before == PeerStatus.SILENT && confirmsSilence);
         if (wasOutage || probe.incarnation() != peer.incarnation) {
             peer.window = 1;
             peer.windowLength = 1;

@@ -29,11 +29,9 @@ final class MixedRingPacer {
     int delayMs(final OrfToken token, final long nowNs) {
         final TotemParameters p = ring.parameters();
         final int unpaced = p.failRecvConst() / 2;
-        if (aru.visits() <= unpaced
-                || aru.visits() > p.failRecvConst()
-                || token.aruAddr == ring.myId
-                || ring.state() != RingState.OPERATIONAL
-                || !ring.hasCMember()) {
+        final boolean isInPacedVisits = aru.visits() > unpaced && aru.visits() <= p.failRecvConst();
+        final boolean isMixedRing = ring.state() == RingState.OPERATIONAL && ring.hasCMember();
+        if (!isInPacedVisits || token.aruAddr == ring.myId || !isMixedRing) {
             return 0;
         }
         final long dueMs = (long) p.token() * (aru.visits() - unpaced) / (p.failRecvConst() - unpaced);

@@ -372,10 +372,11 @@ final class ReservationHandler {
 
     /** Returns whether this node is the representative, and a frame is a valid request from another member. */
     boolean isRequest(final Frame frame) {
-        return isForThisRing(frame)
-                && ring.isRep()
-                && frame.nodeId() != ring.myId
-                && ring.members().contains(frame.nodeId());
+        return isForThisRing(frame) && ring.isRep() && isOtherMember(frame.nodeId());
+    }
+
+    private boolean isOtherMember(final int nodeId) {
+        return nodeId != ring.myId && ring.members().contains(nodeId);
     }
 
     /** Serves a valid request. One that has overtaken the token, or finds the table full, waits. */
@@ -399,10 +400,10 @@ final class ReservationHandler {
         for (int i = 0; i < ring.members().size(); i++) {
             // Many senders must not burst at once, so requests wait while a window of numbers is in flight.
             final int inFlight = table.end(receiveWindow.aru()) - receiveWindow.aru();
-            if (table.remaining() <= 1
-                    || (table.size() > 1
-                            && policy.ownerCount() == 0
-                            && inFlight >= ring.parameters().windowSize())) {
+            final boolean isWindowFull = table.size() > 1
+                    && policy.ownerCount() == 0
+                    && inFlight >= ring.parameters().windowSize();
+            if (table.remaining() <= 1 || isWindowFull) {
                 return;
             }
             lastServed = (lastServed + 1) % ring.members().size();

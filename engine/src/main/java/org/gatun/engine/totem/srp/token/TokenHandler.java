@@ -233,11 +233,13 @@ public final class TokenHandler implements OrfTokenSource {
             return;
         }
         myTokenSeq = token.tokenSeq++;
-        final boolean isIdle = isRingIdle()
-                && !(ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0));
+        final boolean cancelsHold =
+                ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0);
+        final boolean isIdle = isRingIdle() && !cancelsHold;
         final boolean installs = ring.state() == RingState.RECOVERY && endsRecovery(isHolder && isIdle, nowNs);
         // More messages may be queued here or elsewhere, or a member is catching up.
-        final boolean holdExpected = isIdle && !sender.hasSentNew() && !(ring.isRep() && isRepairing(retransmitted));
+        final boolean staysIdle = isIdle && !sender.hasSentNew();
+        final boolean holdExpected = staysIdle && !(ring.isRep() && isRepairing(retransmitted));
         ring.tokenTimers.arm(nowNs);
         final boolean hasCallback = demand.hasCallback();
         final VisitEnd end = endVisit(mayPark, isHolder && holdExpected, installs, pacer.delayMs(token, nowNs), nowNs);
@@ -265,10 +267,9 @@ public final class TokenHandler implements OrfTokenSource {
         lastAru = token.aru;
         lastAruAddr = token.aruAddr;
         // Without a busy member, the token has been parked or soon will be.
-        sender.beginVisit(
-                token,
-                isRingIdle() || reservations.isParked() || (reservations.isActive() && token.rotations == 0),
-                nowNs);
+        final boolean hasNoBusyMember = reservations.isActive() && token.rotations == 0;
+        final boolean mayHaveBeenHeld = isRingIdle() || reservations.isParked() || hasNoBusyMember;
+        sender.beginVisit(token, mayHaveBeenHeld, nowNs);
         ring.lossRecovery.onToken(token.delays, nowNs);
         return reservations.beginVisit(token, isBusy(), nowNs) && !wasRequested;
     }
@@ -316,14 +317,13 @@ public final class TokenHandler implements OrfTokenSource {
 
     /** Returns whether this node needs the token to keep rotating, and to number the messages. */
     private boolean isBusy() {
-        return ring.state() != RingState.OPERATIONAL
-                || !ring.quorumRule().allowsReservations()
-                || sender.isBusy()
-                || reservations.hasRefused()
-                || receiveWindow.isDeliveryBlocked()
-                || token.entries > 0
-                || aru.isStalled()
-                || (ring.timers.isArmed(RingTimers.ROTATION_CHECK) && !isRotationChecked());
+        if (ring.state() != RingState.OPERATIONAL || !ring.quorumRule().allowsReservations()) {
+            return true;
+        }
+        final boolean needsNumbers = sender.isBusy() || reservations.hasRefused();
+        final boolean awaitsRepair = receiveWindow.isDeliveryBlocked() || token.entries > 0 || aru.isStalled();
+        final boolean checksRotation = ring.timers.isArmed(RingTimers.ROTATION_CHECK) && !isRotationChecked();
+        return needsNumbers || awaitsRepair || checksRotation;
     }
 
     /**
@@ -360,9 +360,8 @@ public final class TokenHandler implements OrfTokenSource {
      * that lacks a message may get it within the next few visits. If it does not, the token may slow down.
      */
     private boolean isRepairing(final int retransmitted) {
-        return isAruAdvancing()
-                && ((retransmitted > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT))
-                        || receiveWindow.isDeliveryBlocked());
+        final boolean hasRetransmitted = retransmitted > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT);
+        return isAruAdvancing() && (hasRetransmitted || receiveWindow.isDeliveryBlocked());
     }
 
     private boolean endsRecovery(final boolean holds, final long nowNs) {
@@ -436,13 +435,14 @@ public final class TokenHandler implements OrfTokenSource {
         }
         // Members that expect the token to be parked run no timer, so only a request makes them retransmit it. The
         // retransmission below changes the stored token's rotations.
-        final boolean membersExpectParking =
-                ring.isRep() && reservations.isActive() && lastToken.decodeInto(token) && token.rotations == 0;
+        final boolean mayPark = ring.isRep() && reservations.isActive();
+        final boolean membersExpectParking = mayPark && lastToken.decodeInto(token) && token.rotations == 0;
         // A stalled ring must keep its holds, or a member would use up its fail_recv_const visits too soon.
-        final boolean waits = demand != Demand.NONE
-                || ((receiveWindow.isDeliveryBlocked() || receiveWindow.awaitsQuorum()) && isAruAdvancing())
-                || (reservations.isParked() && (ring.isRep() || reservations.isOverdue()))
-                || membersExpectParking;
+        final boolean awaitsDelivery =
+                (receiveWindow.isDeliveryBlocked() || receiveWindow.awaitsQuorum()) && isAruAdvancing();
+        final boolean awaitsParkedToken = reservations.isParked() && (ring.isRep() || reservations.isOverdue());
+        final boolean needsToken = demand != Demand.NONE || awaitsDelivery || awaitsParkedToken;
+        final boolean waits = needsToken || membersExpectParking;
         if (retransmitter.onTokenLate(waits)) {
             sendHoldCancel();
         }
@@ -531,10 +531,10 @@ public final class TokenHandler implements OrfTokenSource {
         token.aruAddr = lastAruAddr;
         // Only the node that lowered the aru may raise it. If aru_addr is not a member, the token was corrupted and no
         // node would ever raise it.
-        if (SequenceNumbers.less(receiveWindow.aru(), token.aru)
-                || token.aruAddr == ring.myId
+        final boolean mayRaise = token.aruAddr == ring.myId
                 || token.aruAddr == 0
-                || !ring.newMembers().contains(token.aruAddr)) {
+                || !ring.newMembers().contains(token.aruAddr);
+        if (SequenceNumbers.less(receiveWindow.aru(), token.aru) || mayRaise) {
             token.aru = receiveWindow.aru();
             token.aruAddr = token.aru == token.seq ? 0 : ring.myId;
         }
@@ -714,11 +714,9 @@ public final class TokenHandler implements OrfTokenSource {
     }
 
     public void onMergeTimer(final long nowNs) {
-        if (ring.state() == RingState.OPERATIONAL
-                && ring.isRep()
-                && !ring.transport.isBackPressured()
-                && !ring.isIsolated(nowNs)
-                && !membership.deadline.hasExpired()) {
+        final boolean representsRing = ring.state() == RingState.OPERATIONAL && ring.isRep();
+        final boolean mayMerge = !ring.isIsolated(nowNs) && !membership.deadline.hasExpired();
+        if (representsRing && !ring.transport.isBackPressured() && mayMerge) {
             ring.counters.membMergeDetectTx++;
             ring.multicastControl(
                     control,

@@ -67,11 +67,10 @@ public final class TokenRetransmitter {
      * a burst of loss in one direction only, which splits the ring. That must not happen if both sides would be quorate.
      */
     private boolean mayRetransmitEarly() {
-        return ring.successor() != ring.myId
-                && (!ring.hasCMember()
-                        || (ring.state() == RingState.OPERATIONAL
-                                && !pacer.mayDelay()
-                                && !ring.quorumRule().allowsDisjointQuorums()));
+        final boolean isSafeInMixedRing = ring.state() == RingState.OPERATIONAL
+                && !pacer.mayDelay()
+                && !ring.quorumRule().allowsDisjointQuorums();
+        return ring.successor() != ring.myId && (!ring.hasCMember() || isSafeInMixedRing);
     }
 
     /**
@@ -90,11 +89,13 @@ public final class TokenRetransmitter {
             lastToken.retransmitEarly();
         }
         // The request may have missed the representative, whose path from its predecessor carries the token.
-        final boolean waits = isNeeded || (requested && !ring.hasCMember() && ring.successor() == ring.rep());
+        final boolean relaysRequest = requested && !ring.hasCMember() && ring.successor() == ring.rep();
+        final boolean waits = isNeeded || relaysRequest;
         lastToken.expectHold(!waits);
         // The representative of a mixed ring does not repeat its own request. Each one would restart the idle count of
         // the C members, and suppress their requests.
-        return waits && (!ring.hasCMember() || !ring.isRep() || !requested);
+        final boolean wouldRepeatOwnRequest = ring.hasCMember() && ring.isRep() && requested;
+        return waits && !wouldRepeatOwnRequest;
     }
 
     public void onRetransmitTimer(final long nowNs) {

@@ -69,11 +69,9 @@ public final class CommitToken {
         }
         final int count = frame.getInt(37);
         index = frame.getInt(33);
-        if (count < 1
-                || count > NodeSet.MAX
-                || index < 0
-                || index > count
-                || frame.length() < LENGTH + (4 + ENTRY_LENGTH) * count) {
+        final boolean isCountValid = count >= 1 && count <= NodeSet.MAX;
+        final boolean isIndexValid = index >= 0 && index <= count;
+        if (!isCountValid || !isIndexValid || frame.length() < LENGTH + (4 + ENTRY_LENGTH) * count) {
             return false;
         }
         tokenSeq = frame.getInt(13);

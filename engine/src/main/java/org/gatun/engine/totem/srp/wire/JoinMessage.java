@@ -43,10 +43,8 @@ public final class JoinMessage {
         }
         final int procEntries = frame.getInt(17);
         final int failedEntries = frame.getInt(21);
-        if (procEntries < 0
-                || procEntries > NodeSet.MAX
-                || failedEntries < 0
-                || failedEntries > NodeSet.MAX
+        if (!isValidCount(procEntries)
+                || !isValidCount(failedEntries)
                 || frame.length() < LENGTH + 4 * (procEntries + failedEntries)) {
             return false;
         }
@@ -59,6 +57,10 @@ public final class JoinMessage {
         lastFailed = failedEntries == 0 ? 0 : frame.getInt(end - 4);
         capabilities = ExtensionEnvelope.capabilities(frame, end);
         return true;
+    }
+
+    private static boolean isValidCount(final int entries) {
+        return entries >= 0 && entries <= NodeSet.MAX;
     }
 
     /** Returns true if the sender has failed itself: it keeps running, but will form a ring of its own. */

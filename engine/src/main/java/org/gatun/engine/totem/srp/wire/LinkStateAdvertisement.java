@@ -143,6 +143,7 @@ public record LinkStateAdvertisement(int origin, int incarnation, int sequence, 
 
     /** Returns true if the other advertisement, which may be null, has the same origin, ring and links. */
     public boolean hasSameContent(final LinkStateAdvertisement other) {
-        return other != null && origin == other.origin && ringSeq == other.ringSeq && Arrays.equals(links, other.links);
+        final boolean isOfSameNodeAndRing = other != null && origin == other.origin && ringSeq == other.ringSeq;
+        return isOfSameNodeAndRing && Arrays.equals(links, other.links);
     }
 }
