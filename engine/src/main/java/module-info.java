@@ -35,7 +35,7 @@ module org.gatun.engine {
     exports org.gatun.engine.service to
             org.gatun.embedded,
             org.gatun.tools;
-    exports org.gatun.engine.service.journal to
+    exports org.gatun.engine.journal to
             org.gatun.tools;
     exports org.gatun.engine.service.votequorum to
             org.gatun.tools;

@@ -7,7 +7,7 @@ import org.gatun.client.Cpg;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
-import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.health.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 
 /**

@@ -1,7 +1,7 @@
 package org.gatun.engine.runtime;
 
 import java.util.function.IntFunction;
-import org.gatun.engine.service.journal.VoteCount.Device;
+import org.gatun.engine.journal.VoteCount.Device;
 import org.gatun.engine.service.votequorum.QdeviceSocket;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 

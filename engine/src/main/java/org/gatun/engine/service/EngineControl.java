@@ -2,7 +2,7 @@ package org.gatun.engine.service;
 
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import org.gatun.engine.service.journal.VoteCount;
+import org.gatun.engine.journal.VoteCount;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.gatun.engine.service.journal.VoteCount.Device;
+import org.gatun.engine.journal.VoteCount.Device;
 import org.junit.jupiter.api.Test;
 
 class ArbiterMonitorTest {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.service.journal.VoteCount;
+import org.gatun.engine.journal.VoteCount;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;

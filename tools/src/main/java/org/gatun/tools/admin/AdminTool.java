@@ -9,7 +9,7 @@ import org.gatun.tools.check.CheckFinding;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.Tool;
 import org.gatun.tools.cli.ToolFailure;
-import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.health.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
 

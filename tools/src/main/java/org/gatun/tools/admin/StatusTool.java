@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.client.CsException;
 import org.gatun.tools.cli.OptionTable;
-import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.health.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.status.HostIdentity;

@@ -11,7 +11,7 @@ import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Signals;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
-import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.health.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.status.HostIdentity;

@@ -23,9 +23,9 @@ import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.votequorum.QuorumPrediction;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.health.ClusterHealth;
+import org.gatun.tools.health.QuorumRisk;
 import org.gatun.tools.observe.EngineState;
-import org.gatun.tools.observe.QuorumRisk;
 
 /**
  * Predicts the effect of reloading a file on the local engine, by running the engine's own reload logic on a copy of

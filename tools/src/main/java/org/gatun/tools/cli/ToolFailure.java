@@ -6,7 +6,7 @@ import java.util.Locale;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.ipc.api.CsError;
-import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.health.ClusterHealth;
 
 /** Terminates a tool with a message on standard error and an exit status. */
 public final class ToolFailure extends RuntimeException {

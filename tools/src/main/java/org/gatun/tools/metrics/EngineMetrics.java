@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.gatun.client.CmapValue;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.api.RingId;
-import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.health.ClusterHealth;
 import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.MemberVersion;

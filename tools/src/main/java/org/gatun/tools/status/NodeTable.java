@@ -11,9 +11,9 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.gatun.engine.transport.LinkReport;
+import org.gatun.tools.health.LinkProblems;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.LinkMatrix;
-import org.gatun.tools.observe.LinkProblems;
 import org.gatun.tools.text.TerminalText;
 
 /**

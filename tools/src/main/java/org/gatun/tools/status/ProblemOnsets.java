@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.gatun.engine.journal.Journal;
+import org.gatun.engine.journal.JournalEntry;
+import org.gatun.engine.journal.JournalField;
 import org.gatun.engine.service.MemberReport;
-import org.gatun.engine.service.journal.Journal;
-import org.gatun.engine.service.journal.JournalEntry;
-import org.gatun.engine.service.journal.JournalField;
-import org.gatun.tools.observe.ClusterHealth;
-import org.gatun.tools.observe.ClusterHealth.Problem;
+import org.gatun.tools.health.ClusterHealth;
+import org.gatun.tools.health.ClusterHealth.Problem;
 import org.gatun.tools.observe.EngineState;
 
 /**

@@ -1,9 +1,9 @@
 package org.gatun.tools.status;
 
-import static org.gatun.engine.service.journal.JournalField.GAP;
-import static org.gatun.engine.service.journal.JournalField.MEMBERS;
-import static org.gatun.engine.service.journal.JournalField.QUORUM;
-import static org.gatun.engine.service.journal.JournalField.RING;
+import static org.gatun.engine.journal.JournalField.GAP;
+import static org.gatun.engine.journal.JournalField.MEMBERS;
+import static org.gatun.engine.journal.JournalField.QUORUM;
+import static org.gatun.engine.journal.JournalField.RING;
 
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -12,10 +12,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import org.gatun.client.CmapValue;
+import org.gatun.engine.journal.Journal;
+import org.gatun.engine.journal.JournalEntry;
+import org.gatun.engine.journal.JournalEntry.Kind;
 import org.gatun.engine.service.MemberReport;
-import org.gatun.engine.service.journal.Journal;
-import org.gatun.engine.service.journal.JournalEntry;
-import org.gatun.engine.service.journal.JournalEntry.Kind;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.TerminalText;

@@ -1,7 +1,7 @@
 package org.gatun.tools.status;
 
 import java.util.Locale;
-import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.health.ClusterHealth;
 
 /** One styled line of {@code gatun top}. {@code gatun status} prints only the text. */
 public record ScreenRow(String text, Style style) {

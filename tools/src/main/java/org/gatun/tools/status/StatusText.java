@@ -5,13 +5,13 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.health.ClusterHealth;
+import org.gatun.tools.health.QuorumDevice;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.LinkMatrix;
 import org.gatun.tools.observe.MemberVersion;
 import org.gatun.tools.observe.ProcessGroup;
 import org.gatun.tools.observe.Protection;
-import org.gatun.tools.observe.QuorumDevice;
 import org.gatun.tools.text.TerminalText;
 import org.gatun.tools.why.NodeIdFormat;
 

@@ -16,7 +16,7 @@ import org.gatun.coordination.StoreAdmin;
 import org.gatun.ipc.api.CsError;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.cli.ToolOutput;
-import org.gatun.tools.observe.ClusterHealth.Severity;
+import org.gatun.tools.health.ClusterHealth.Severity;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 

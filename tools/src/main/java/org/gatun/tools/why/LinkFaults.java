@@ -1,9 +1,9 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.service.journal.JournalField.DEGRADED_LINKS;
-import static org.gatun.engine.service.journal.JournalField.DOWN_LINKS;
-import static org.gatun.engine.service.journal.JournalField.SILENT;
-import static org.gatun.engine.service.journal.JournalField.USED_LINKS;
+import static org.gatun.engine.journal.JournalField.DEGRADED_LINKS;
+import static org.gatun.engine.journal.JournalField.DOWN_LINKS;
+import static org.gatun.engine.journal.JournalField.SILENT;
+import static org.gatun.engine.journal.JournalField.USED_LINKS;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.gatun.engine.service.journal.JournalEntry.Kind;
-import org.gatun.engine.service.journal.JournalField;
+import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalField;
 
 /**
  * Decides which links the entries of one occasion show to be faulty. A silent link alone is no evidence, because its peer may

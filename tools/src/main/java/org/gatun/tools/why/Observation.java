@@ -1,21 +1,21 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.service.journal.JournalField.AT;
-import static org.gatun.engine.service.journal.JournalField.BEFORE;
-import static org.gatun.engine.service.journal.JournalField.DEVICE;
-import static org.gatun.engine.service.journal.JournalField.EXPECTED;
-import static org.gatun.engine.service.journal.JournalField.GAP;
-import static org.gatun.engine.service.journal.JournalField.JOINED;
-import static org.gatun.engine.service.journal.JournalField.LAGGING;
-import static org.gatun.engine.service.journal.JournalField.MEMBERS;
-import static org.gatun.engine.service.journal.JournalField.MISSING;
-import static org.gatun.engine.service.journal.JournalField.NEEDED;
-import static org.gatun.engine.service.journal.JournalField.PAUSE;
-import static org.gatun.engine.service.journal.JournalField.QUORUM;
-import static org.gatun.engine.service.journal.JournalField.RING;
-import static org.gatun.engine.service.journal.JournalField.STOPPED;
-import static org.gatun.engine.service.journal.JournalField.VOTES;
-import static org.gatun.engine.service.journal.JournalField.WAS;
+import static org.gatun.engine.journal.JournalField.AT;
+import static org.gatun.engine.journal.JournalField.BEFORE;
+import static org.gatun.engine.journal.JournalField.DEVICE;
+import static org.gatun.engine.journal.JournalField.EXPECTED;
+import static org.gatun.engine.journal.JournalField.GAP;
+import static org.gatun.engine.journal.JournalField.JOINED;
+import static org.gatun.engine.journal.JournalField.LAGGING;
+import static org.gatun.engine.journal.JournalField.MEMBERS;
+import static org.gatun.engine.journal.JournalField.MISSING;
+import static org.gatun.engine.journal.JournalField.NEEDED;
+import static org.gatun.engine.journal.JournalField.PAUSE;
+import static org.gatun.engine.journal.JournalField.QUORUM;
+import static org.gatun.engine.journal.JournalField.RING;
+import static org.gatun.engine.journal.JournalField.STOPPED;
+import static org.gatun.engine.journal.JournalField.VOTES;
+import static org.gatun.engine.journal.JournalField.WAS;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,10 +26,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.gatun.engine.service.journal.Journal;
-import org.gatun.engine.service.journal.JournalEntry;
-import org.gatun.engine.service.journal.JournalEntry.Kind;
-import org.gatun.engine.service.journal.VoteState;
+import org.gatun.engine.journal.Journal;
+import org.gatun.engine.journal.JournalEntry;
+import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.VoteState;
 
 /**
  * An entry in the context of its journal. Clocks may differ and be stepped, so journals are aligned at the rings that

@@ -1,17 +1,17 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.service.journal.JournalField.DEVICE;
-import static org.gatun.engine.service.journal.JournalField.EXPECTED;
-import static org.gatun.engine.service.journal.JournalField.JOINED;
-import static org.gatun.engine.service.journal.JournalField.LAGGING;
-import static org.gatun.engine.service.journal.JournalField.MEMBERS;
-import static org.gatun.engine.service.journal.JournalField.MISSING;
-import static org.gatun.engine.service.journal.JournalField.NEEDED;
-import static org.gatun.engine.service.journal.JournalField.QUORUM;
-import static org.gatun.engine.service.journal.JournalField.STOPPED;
-import static org.gatun.engine.service.journal.JournalField.TEXT;
-import static org.gatun.engine.service.journal.JournalField.TOKEN;
-import static org.gatun.engine.service.journal.JournalField.WAS;
+import static org.gatun.engine.journal.JournalField.DEVICE;
+import static org.gatun.engine.journal.JournalField.EXPECTED;
+import static org.gatun.engine.journal.JournalField.JOINED;
+import static org.gatun.engine.journal.JournalField.LAGGING;
+import static org.gatun.engine.journal.JournalField.MEMBERS;
+import static org.gatun.engine.journal.JournalField.MISSING;
+import static org.gatun.engine.journal.JournalField.NEEDED;
+import static org.gatun.engine.journal.JournalField.QUORUM;
+import static org.gatun.engine.journal.JournalField.STOPPED;
+import static org.gatun.engine.journal.JournalField.TEXT;
+import static org.gatun.engine.journal.JournalField.TOKEN;
+import static org.gatun.engine.journal.JournalField.WAS;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.gatun.engine.service.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalEntry.Kind;
 
 /**
  * Describes the end of one ring from its {@link OutageEvidence}: what failed, who kept quorum, and how long service stopped.

@@ -1,26 +1,26 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.service.journal.JournalField.ANNOUNCED;
-import static org.gatun.engine.service.journal.JournalField.EXITED;
-import static org.gatun.engine.service.journal.JournalField.FAILED_TO_RECEIVE;
-import static org.gatun.engine.service.journal.JournalField.JOINED;
-import static org.gatun.engine.service.journal.JournalField.LAGGING;
-import static org.gatun.engine.service.journal.JournalField.MEMBERS;
-import static org.gatun.engine.service.journal.JournalField.NODE;
-import static org.gatun.engine.service.journal.JournalField.PAUSE;
-import static org.gatun.engine.service.journal.JournalField.QUORUM;
-import static org.gatun.engine.service.journal.JournalField.STOPPED;
-import static org.gatun.engine.service.journal.JournalField.TOKEN;
-import static org.gatun.engine.service.journal.JournalField.WAS;
+import static org.gatun.engine.journal.JournalField.ANNOUNCED;
+import static org.gatun.engine.journal.JournalField.EXITED;
+import static org.gatun.engine.journal.JournalField.FAILED_TO_RECEIVE;
+import static org.gatun.engine.journal.JournalField.JOINED;
+import static org.gatun.engine.journal.JournalField.LAGGING;
+import static org.gatun.engine.journal.JournalField.MEMBERS;
+import static org.gatun.engine.journal.JournalField.NODE;
+import static org.gatun.engine.journal.JournalField.PAUSE;
+import static org.gatun.engine.journal.JournalField.QUORUM;
+import static org.gatun.engine.journal.JournalField.STOPPED;
+import static org.gatun.engine.journal.JournalField.TOKEN;
+import static org.gatun.engine.journal.JournalField.WAS;
 
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.gatun.engine.service.journal.JournalEntry;
-import org.gatun.engine.service.journal.JournalEntry.Kind;
-import org.gatun.engine.service.journal.JournalField;
+import org.gatun.engine.journal.JournalEntry;
+import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalField;
 
 /**
  * Decides what ended one ring. Every member that has a journal reports how the ring ended for it. Of the others, only what

@@ -1,11 +1,11 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.service.journal.JournalField.DOWN_LINKS;
-import static org.gatun.engine.service.journal.JournalField.FAILED_TO_RECEIVE;
-import static org.gatun.engine.service.journal.JournalField.LAGGING;
-import static org.gatun.engine.service.journal.JournalField.MISSING;
-import static org.gatun.engine.service.journal.JournalField.MISSING_LINKS;
-import static org.gatun.engine.service.journal.JournalField.PAUSE;
+import static org.gatun.engine.journal.JournalField.DOWN_LINKS;
+import static org.gatun.engine.journal.JournalField.FAILED_TO_RECEIVE;
+import static org.gatun.engine.journal.JournalField.LAGGING;
+import static org.gatun.engine.journal.JournalField.MISSING;
+import static org.gatun.engine.journal.JournalField.MISSING_LINKS;
+import static org.gatun.engine.journal.JournalField.PAUSE;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.model.KnetLink;
-import org.gatun.engine.service.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalEntry.Kind;
 
 /** Describes what nodes noticed while service was stopped, with or without a new ring. Stateless. */
 final class Symptoms {

@@ -1,20 +1,20 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.service.journal.JournalField.AT;
-import static org.gatun.engine.service.journal.JournalField.BEFORE;
-import static org.gatun.engine.service.journal.JournalField.DEGRADED_LINKS;
-import static org.gatun.engine.service.journal.JournalField.DOWN_LINKS;
-import static org.gatun.engine.service.journal.JournalField.DROPPED;
-import static org.gatun.engine.service.journal.JournalField.JOINED;
-import static org.gatun.engine.service.journal.JournalField.MEMBERS;
-import static org.gatun.engine.service.journal.JournalField.NODE;
-import static org.gatun.engine.service.journal.JournalField.PAUSE;
-import static org.gatun.engine.service.journal.JournalField.QUORUM;
-import static org.gatun.engine.service.journal.JournalField.RING;
-import static org.gatun.engine.service.journal.JournalField.SILENT;
-import static org.gatun.engine.service.journal.JournalField.TEXT;
-import static org.gatun.engine.service.journal.JournalField.UP_LINKS;
-import static org.gatun.engine.service.journal.JournalField.WAS;
+import static org.gatun.engine.journal.JournalField.AT;
+import static org.gatun.engine.journal.JournalField.BEFORE;
+import static org.gatun.engine.journal.JournalField.DEGRADED_LINKS;
+import static org.gatun.engine.journal.JournalField.DOWN_LINKS;
+import static org.gatun.engine.journal.JournalField.DROPPED;
+import static org.gatun.engine.journal.JournalField.JOINED;
+import static org.gatun.engine.journal.JournalField.MEMBERS;
+import static org.gatun.engine.journal.JournalField.NODE;
+import static org.gatun.engine.journal.JournalField.PAUSE;
+import static org.gatun.engine.journal.JournalField.QUORUM;
+import static org.gatun.engine.journal.JournalField.RING;
+import static org.gatun.engine.journal.JournalField.SILENT;
+import static org.gatun.engine.journal.JournalField.TEXT;
+import static org.gatun.engine.journal.JournalField.UP_LINKS;
+import static org.gatun.engine.journal.JournalField.WAS;
 
 import java.time.Instant;
 import java.time.ZoneId;
@@ -36,9 +36,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.gatun.engine.service.journal.Journal;
-import org.gatun.engine.service.journal.JournalEntry;
-import org.gatun.engine.service.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.Journal;
+import org.gatun.engine.journal.JournalEntry;
+import org.gatun.engine.journal.JournalEntry.Kind;
 
 /** Merges the journals of several nodes into one list of events, each told once. Not thread-safe. */
 public final class Timeline {

@@ -28,7 +28,7 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.health.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,6 +1,6 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.service.journal.JournalField.AT;
+import static org.gatun.engine.journal.JournalField.AT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,9 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.gatun.engine.service.journal.Journal;
-import org.gatun.engine.service.journal.JournalEntry;
-import org.gatun.engine.service.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.Journal;
+import org.gatun.engine.journal.JournalEntry;
+import org.gatun.engine.journal.JournalEntry.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

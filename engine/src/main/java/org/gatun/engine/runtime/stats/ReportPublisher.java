@@ -9,7 +9,7 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.engine.totem.srp.membership.ReportExchange;
+import org.gatun.engine.totem.srp.unicast.ReportExchange;
 import org.gatun.engine.worker.Agent;
 
 /**

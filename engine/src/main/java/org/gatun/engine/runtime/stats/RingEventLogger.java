@@ -8,6 +8,7 @@ import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
+import org.gatun.engine.runtime.journal.JournalRecorder;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.GatherReason;

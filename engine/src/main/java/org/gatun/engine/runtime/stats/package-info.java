@@ -1,2 +1,2 @@
-/** Observes a running engine: statistics, the journal and the analysis of stalls. */
+/** Observes a running engine: statistics and the analysis of stalls. */
 package org.gatun.engine.runtime.stats;

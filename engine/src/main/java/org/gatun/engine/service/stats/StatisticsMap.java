@@ -11,7 +11,7 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.KeyChangeListener;
 import org.gatun.engine.config.cmap.KeyCursor;
-import org.gatun.engine.totem.srp.membership.ReportExchange;
+import org.gatun.engine.totem.srp.unicast.ReportExchange;
 import org.gatun.ipc.api.CsError;
 
 /**

@@ -13,10 +13,10 @@ import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
-import org.gatun.engine.totem.srp.membership.DatagramExchange;
 import org.gatun.engine.totem.srp.ordering.McastSender.SendQueue;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingListener;
+import org.gatun.engine.totem.srp.unicast.DatagramExchange;
 import org.gatun.natives.memory.SegmentView;
 
 /**

@@ -6,6 +6,7 @@ import java.util.List;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.config.model.TotemParametersBuilder;
+import org.gatun.engine.runtime.journal.JournalRecorder;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.StallTracker;
 import org.junit.jupiter.api.Test;

@@ -24,7 +24,7 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupListener;
-import org.gatun.engine.totem.srp.membership.ReportExchange;
+import org.gatun.engine.totem.srp.unicast.ReportExchange;
 import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;

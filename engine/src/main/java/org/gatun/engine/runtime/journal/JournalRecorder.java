@@ -1,0 +1,449 @@
+package org.gatun.engine.runtime.journal;
+
+import static org.gatun.engine.journal.JournalField.ANNOUNCED;
+import static org.gatun.engine.journal.JournalField.AT;
+import static org.gatun.engine.journal.JournalField.BEFORE;
+import static org.gatun.engine.journal.JournalField.DOWN_LINKS;
+import static org.gatun.engine.journal.JournalField.EXITED;
+import static org.gatun.engine.journal.JournalField.FAILED_TO_RECEIVE;
+import static org.gatun.engine.journal.JournalField.GAP;
+import static org.gatun.engine.journal.JournalField.JOINED;
+import static org.gatun.engine.journal.JournalField.MEMBERS;
+import static org.gatun.engine.journal.JournalField.MISSING;
+import static org.gatun.engine.journal.JournalField.MISSING_LINKS;
+import static org.gatun.engine.journal.JournalField.NODE;
+import static org.gatun.engine.journal.JournalField.QUORUM;
+import static org.gatun.engine.journal.JournalField.RING;
+import static org.gatun.engine.journal.JournalField.STEP;
+import static org.gatun.engine.journal.JournalField.TEXT;
+import static org.gatun.engine.journal.JournalField.TOKEN;
+import static org.gatun.engine.journal.JournalField.WAS;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.gatun.engine.config.model.KnetLink;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.NodeIds;
+import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.journal.Journal;
+import org.gatun.engine.journal.JournalEntry;
+import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalField;
+import org.gatun.engine.journal.JournalFile;
+import org.gatun.engine.journal.NodeIdConflictRecord;
+import org.gatun.engine.journal.VoteCount;
+import org.gatun.engine.journal.VoteState;
+import org.gatun.engine.totem.NodeIdConflict;
+import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.StallTracker;
+import org.gatun.engine.totem.srp.unicast.ReportExchange;
+import org.gatun.engine.transport.KnetLinkStatusSource;
+import org.gatun.engine.worker.Agent;
+
+/**
+ * Records this node's {@link Journal}. As an agent, it notices stalls and changes of links, and retries a failed write. Without
+ * events it does not touch the disk. Confined to the ring thread, except for {@link #onExit}.
+ */
+public final class JournalRecorder implements Agent {
+    private static final long NANOS_PER_MS = 1_000_000;
+    private static final long SECOND_MS = 1000;
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    /** How long before the end of a ring a node's reason to exit still explains that it left. */
+    private static final long REASON_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int CONFLICTS_MAX = 8;
+    /** The length of the names and entries. The rest is for the conflicts and the present state. */
+    private static final int LENGTH_MAX = ReportExchange.MAX_LENGTH - 1700;
+
+    private record ExitReason(String text, long atNs) {}
+
+    /** What {@link #onExit} needs. The entries include those of earlier runs if {@code isLoaded}. */
+    private record Snapshot(
+            Map<Integer, String> names, List<JournalEntry> entries, boolean isLoaded, JournalEntry state) {}
+
+    private final LinkChangeDetector links;
+    private final StallTracker tokens;
+    private final StallDetector stalls;
+    private final Supplier<TotemParameters> parameters;
+    private final LongSupplier clockNs;
+    private final LongSupplier wallClockMs;
+    private final long startNs;
+    private final long startMs;
+    private final ArrayDeque<NodeIdConflictRecord> conflicts = new ArrayDeque<>();
+    private final Map<Integer, ExitReason> exitReasons = new HashMap<>();
+    private final Set<Integer> exitNotices = new HashSet<>();
+    private JournalBuffer buffer = new JournalBuffer();
+    private Map<Integer, String> names = Map.of();
+    private String text = "";
+
+    private JournalWriter writer;
+    private volatile Snapshot snapshot;
+    private boolean isLoaded;
+    private String savedText = "";
+    private long savedNs;
+
+    private RingId ring = RingId.NONE;
+    private List<Integer> members = List.of();
+    private VoteCount votes;
+    /** The last entry with a quorum state. */
+    private JournalEntry settled = new JournalEntry(Kind.START);
+    /** What is known about the membership change in progress, or {@code null}. It ends with the synchronisation. */
+    private JournalEntry change;
+
+    private boolean isGathering;
+    private String missingLinks = "";
+    private List<KnetLink> downLinks = List.of();
+
+    /**
+     * Creates a journal in memory, and records the start.
+     *
+     * @param links {@code null} if the transport has none
+     * @param clockNs the ring's monotonic clock
+     */
+    public JournalRecorder(
+            final KnetLinkStatusSource links,
+            final StallTracker stalls,
+            final Supplier<TotemParameters> parameters,
+            final LongSupplier clockNs,
+            final LongSupplier wallClockMs) {
+        tokens = stalls;
+        this.parameters = parameters;
+        this.clockNs = clockNs;
+        this.wallClockMs = wallClockMs;
+        startNs = clockNs.getAsLong();
+        startMs = wallClockMs.getAsLong();
+        this.links = new LinkChangeDetector(links, startNs);
+        this.stalls = new StallDetector(stalls, parameters, startNs);
+        add(entry(Kind.START));
+    }
+
+    /** Reads the entries of earlier runs in the background, and then keeps the file up to date. */
+    public void persistWith(final JournalWriter file) {
+        writer = file;
+        publish();
+        file.load(earlier -> {
+            buffer = merge(earlier, snapshot);
+            isLoaded = true;
+            publish();
+        });
+    }
+
+    private static JournalBuffer merge(final JournalFile.Content earlier, final Snapshot run) {
+        final JournalBuffer all = new JournalBuffer();
+        if (!run.isLoaded) {
+            final JournalEntry start = new JournalEntry(Kind.DAMAGE).advancedTo(run.entries.getFirst());
+            earlier.journal().ofStoppedEngine().entries().forEach(all::add);
+            if (!earlier.problem().isEmpty()) {
+                all.add(start.with(TEXT, earlier.problem()).with(GAP, 1));
+            }
+            addFormerNames(all, earlier.journal().names(), run.names, start);
+        }
+        run.entries.forEach(all::add);
+        return all;
+    }
+
+    private static void addFormerNames(
+            final JournalBuffer to,
+            final Map<Integer, String> old,
+            final Map<Integer, String> now,
+            final JournalEntry at) {
+        old.forEach((id, name) -> {
+            if (!name.equals(now.get(id))) {
+                to.add(at.as(Kind.FORMER_NAME).with(NODE, List.of(id)).with(TEXT, name));
+            }
+        });
+    }
+
+    /** Returns the journal, which ends with the present state. It fits into a report. */
+    public String text() {
+        checkProgress(clockNs.getAsLong());
+        return text + conflictText() + state().with(TEXT, problem());
+    }
+
+    /** Returns why the journal cannot be saved at present, or an empty string, as for one that has no file. */
+    public String problem() {
+        return writer == null ? "" : writer.problem();
+    }
+
+    private String conflictText() {
+        return conflicts.stream().map(conflict -> conflict + Journal.SEPARATOR).collect(Collectors.joining());
+    }
+
+    /** Records the names of the configured nodes. */
+    public void onNodes(final List<NodeEntry> nodes) {
+        final Map<Integer, String> now = new TreeMap<>();
+        for (final NodeEntry node : nodes) {
+            if (node.name() != null || node.hasHostName(0)) {
+                now.put(
+                        node.nodeId(),
+                        JournalEntry.sanitize(
+                                node.name() == null ? node.ringAddresses().getFirst() : node.name()));
+            }
+        }
+        if (!now.equals(names)) {
+            addFormerNames(buffer, names, now, entry(Kind.FORMER_NAME));
+            names = now;
+            publish();
+        }
+    }
+
+    /** Records a reload, with the new {@code config_version} or 0. */
+    public void onReload(final long version) {
+        add(entry(Kind.RELOAD).with(TEXT, version == 0 ? "" : "config_version " + Long.toUnsignedString(version)));
+    }
+
+    /** Records a reload that has changed nothing because of an error. */
+    public void onReloadRefused(final String reason) {
+        add(entry(Kind.REFUSAL).with(TEXT, reason));
+    }
+
+    /** Records a count of the votes. That of a new ring becomes part of its entry. */
+    public void onVotes(final VoteCount count) {
+        final String difference = votes == null || !votes.ring().equals(count.ring()) ? "" : count.changeSince(votes);
+        votes = count;
+        if (!difference.isEmpty() && settled.text(RING).equals(count.ring().toString())) {
+            settle(entry(Kind.VOTES).with(TEXT, difference));
+        }
+    }
+
+    /** Notes why a member is about to exit. The reason is recorded only if the member then leaves. */
+    public void expectExit(final int nodeId, final String reason) {
+        if (members.contains(nodeId)) {
+            exitReasons.put(nodeId, new ExitReason(reason, clockNs.getAsLong()));
+        }
+    }
+
+    /**
+     * Records this engine's exit. Nothing is saved afterwards. Thread-safe.
+     *
+     * @param waitMs how long to wait for the disk
+     */
+    public void onExit(final String reason, final long waitMs) {
+        final Snapshot run = snapshot;
+        if (run != null) {
+            final JournalEntry now = timed(new JournalEntry(Kind.NOW));
+            writer.close(
+                    earlier -> {
+                        final JournalBuffer all = merge(earlier, run);
+                        all.add(run.state.advancedTo(now).as(Kind.EXIT).with(TEXT, reason));
+                        return format(run.names, all);
+                    },
+                    waitMs);
+        }
+    }
+
+    public void onGather(final GatherReason reason) {
+        final long nowNs = clockNs.getAsLong();
+        if (change == null) {
+            checkProgress(nowNs);
+            stalls.onGather(members.isEmpty() ? nowNs : tokens.progressNs(), nowNs);
+            final int timeoutMs = parameters.get().tokenLossMs();
+            findDownLinks();
+            change = new JournalEntry(Kind.FORMED)
+                    .with(BEFORE, settled.text(RING))
+                    .with(TOKEN, reason == GatherReason.TOKEN_LOST_IN_OPERATIONAL ? timeoutMs : 0);
+            if (stalls.isStalled()) {
+                publish();
+            }
+        }
+        isGathering = true;
+        if (reason == GatherReason.FAILED_TO_RECEIVE) {
+            change = change.with(FAILED_TO_RECEIVE, 1);
+        }
+    }
+
+    public void onMemberExited(final int nodeId) {
+        exitNotices.add(nodeId);
+    }
+
+    public void idConflict(final NodeIdConflict kind, final int nodeId) {
+        conflicts.removeIf(earlier -> earlier.kind() == kind && earlier.nodeId() == nodeId);
+        conflicts.add(new NodeIdConflictRecord(kind, nodeId, wallClockMs.getAsLong()));
+        if (conflicts.size() > CONFLICTS_MAX) {
+            conflicts.remove();
+        }
+    }
+
+    public void onPause(final long ms) {
+        stalls.onPause(ms, clockNs.getAsLong());
+        if (stalls.isStalled()) {
+            publish();
+        }
+    }
+
+    /** Records the pairs of running nodes that cannot reach each other, replacing the previous ones. */
+    public void linksMissing(final String pairs) {
+        missingLinks = pairs;
+    }
+
+    /**
+     * Records a new ring.
+     *
+     * @param failedToAnnounce the nodes that left without a leave message
+     */
+    public void onRingFormed(
+            final RingId id,
+            final int[] newMembers,
+            final int[] joined,
+            final int[] left,
+            final int[] failedToAnnounce) {
+        // Begins the change if its gather was not reported, as in the simulator.
+        onGather(GatherReason.JOIN_IN_OPERATIONAL);
+        final List<Integer> unannounced = list(failedToAnnounce);
+        final List<Integer> gone = change.left();
+        for (final int nodeId : left) {
+            if (!gone.contains(nodeId) && gone.size() < NodeIds.MAX) {
+                final JournalField how =
+                        !unannounced.contains(nodeId) ? ANNOUNCED : exitNotices.contains(nodeId) ? EXITED : MISSING;
+                final List<Integer> nodes = change.nodes(how);
+                nodes.add(nodeId);
+                gone.add(nodeId);
+                change = change.with(how, nodes);
+            }
+            final ExitReason reason = exitReasons.remove(nodeId);
+            if (reason != null && stalls.progressNs() - reason.atNs < REASON_NS) {
+                buffer.add(entry(Kind.PEER_EXIT).with(NODE, List.of(nodeId)).with(TEXT, reason.text));
+            }
+        }
+        if (change.has(MISSING)) {
+            stalls.onNodeMissing();
+        }
+        ring = id;
+        members = list(newMembers);
+        final Set<Integer> arrived = new TreeSet<>(list(joined));
+        arrived.addAll(change.nodes(JOINED));
+        arrived.retainAll(members);
+        change = change.with(RING, id.toString())
+                .with(MEMBERS, members)
+                .with(JOINED, arrived)
+                .with(MISSING_LINKS, missingLinks);
+        isGathering = false;
+        exitNotices.clear();
+        add(interrupted(timed(change)));
+    }
+
+    /** Records that the services have synchronised, which ends a membership change unless the next has begun. */
+    public void onSynchronised() {
+        if (change != null && !isGathering && (votes == null || votes.ring().equals(ring))) {
+            final JournalEntry formed = interrupted(timed(change));
+            change = null;
+            downLinks = List.of();
+            stalls.onSynchronised();
+            settle(formed);
+        }
+    }
+
+    private void settle(final JournalEntry entry) {
+        settled = (votes == null ? entry.with(QUORUM, VoteState.NONE) : votes.addTo(entry))
+                .with(WAS, settled.state(QUORUM));
+        add(settled);
+    }
+
+    @Override
+    public int doWork(final long nowNs) {
+        checkProgress(nowNs);
+        links.poll(members, nowNs).ifPresent(changed -> add(inRing(changed)));
+        if (isLoaded && nowNs - savedNs >= RETRY_NS && !problem().isEmpty()) {
+            save();
+        }
+        return 0;
+    }
+
+    /** Records a stall that has ended, and saves the beginning of one at once, since a watchdog may reset the host. */
+    private void checkProgress(final long nowNs) {
+        final long pauseMs = stalls.takeUnreportedPauseMs(nowNs);
+        if (members.isEmpty()) {
+            return;
+        }
+        if (pauseMs > 0) {
+            onPause(pauseMs);
+        }
+        final boolean hasChanged = stalls.update(nowNs);
+        final StallDetector.Ended ended = stalls.takeEnded(nowNs).orElse(null);
+        if (ended != null) {
+            add(inRing(ended.entry())
+                    .with(AT, wallClockMs.getAsLong() - ended.agoMs())
+                    .withLinks(DOWN_LINKS, downLinks));
+            downLinks = List.of();
+            return;
+        }
+        final boolean isStalledWithinRing = stalls.isStalled() && change == null;
+        if ((isStalledWithinRing && findDownLinks()) || hasChanged) {
+            publish();
+        }
+    }
+
+    /** Returns whether the links that are down have changed. */
+    private boolean findDownLinks() {
+        final List<KnetLink> before = downLinks;
+        downLinks = links.downLinks(members);
+        return !downLinks.equals(before);
+    }
+
+    private JournalEntry state() {
+        final JournalEntry now = entry(Kind.NOW);
+        return stalls.isStalled() ? interrupted(now).with(TOKEN, change == null ? 0 : change.number(TOKEN)) : now;
+    }
+
+    /** Adds the length and the symptoms of the present interruption. */
+    private JournalEntry interrupted(final JournalEntry entry) {
+        return stalls.addTo(entry, clockNs.getAsLong()).withLinks(DOWN_LINKS, downLinks);
+    }
+
+    private JournalEntry entry(final Kind kind) {
+        return inRing(new JournalEntry(kind));
+    }
+
+    private JournalEntry inRing(final JournalEntry entry) {
+        return timed(entry).with(RING, settled.text(RING));
+    }
+
+    private JournalEntry timed(final JournalEntry entry) {
+        final long nowMs = wallClockMs.getAsLong();
+        final long stepMs = nowMs - startMs - (clockNs.getAsLong() - startNs) / NANOS_PER_MS;
+        return entry.with(AT, nowMs).with(STEP, Math.abs(stepMs) < SECOND_MS ? 0 : stepMs);
+    }
+
+    private static List<Integer> list(final int[] nodes) {
+        return Arrays.stream(nodes).boxed().toList();
+    }
+
+    private void add(final JournalEntry entry) {
+        buffer.add(entry);
+        publish();
+    }
+
+    private static String format(final Map<Integer, String> names, final JournalBuffer entries) {
+        final String head = Journal.format(names);
+        return head + entries.trimTo(LENGTH_MAX - head.length());
+    }
+
+    private void publish() {
+        text = format(names, buffer);
+        if (writer != null) {
+            final JournalEntry state = state();
+            snapshot = new Snapshot(names, buffer.entries(), isLoaded, state);
+            if (isLoaded) {
+                savedText = text + conflictText() + state.as(Kind.SAVED);
+                save();
+            }
+        }
+    }
+
+    private void save() {
+        savedNs = clockNs.getAsLong();
+        writer.save(savedText);
+    }
+}

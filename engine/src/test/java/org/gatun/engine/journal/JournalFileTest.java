@@ -1,0 +1,104 @@
+package org.gatun.engine.journal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class JournalFileTest {
+    @TempDir
+    private Path directory;
+
+    private JournalFile file;
+
+    @BeforeEach
+    void writeFirstGeneration() throws IOException {
+        file = new JournalFile(directory, 1);
+        assertEquals("", file.read().problem());
+        file.write("start; at 1");
+    }
+
+    private String read() {
+        final JournalFile.Content content = new JournalFile(directory, 1).read();
+        return content.journal().entries() + content.problem();
+    }
+
+    @Test
+    void shouldKeepPreviousJournalIfWriteIsTornAtAnyOffset() throws IOException {
+        for (int next = 2; next <= 4; next++) {
+            final byte[] before = Files.readAllBytes(file.path());
+            file.write("start; at " + next);
+            final byte[] after = Files.readAllBytes(file.path());
+            final int slot = 4096 + (next % 2 == 0 ? 16 * 1024 : 0);
+            final int end = new String(after, StandardCharsets.US_ASCII).indexOf('\n', slot) + 1;
+            for (int cut = slot; cut < end; cut++) {
+                for (final int[] part : new int[][] {{slot, cut}, {cut, end}}) {
+                    final byte[] torn = Arrays.copyOf(before, after.length);
+                    System.arraycopy(after, part[0], torn, part[0], part[1] - part[0]);
+                    Files.write(file.path(), torn);
+                    final boolean isWhole = Arrays.equals(torn, slot, end, after, slot, end);
+                    assertEquals("[start; at " + (isWhole ? next : next - 1) + "]", read());
+                }
+            }
+            Files.write(file.path(), after);
+        }
+    }
+
+    @Test
+    void shouldReportLostGenerationAndNotTakeItForCrash() throws IOException {
+        file.write("start; at 1 | saved; at 2");
+        file.write("start; at 1 | exit; at 3");
+        Files.writeString(file.path(), Files.readString(file.path()).replace("exit", "edit"));
+        assertEquals("[start; at 1]it is truncated or damaged, and its latest entries may be lost", read());
+    }
+
+    @Test
+    void shouldReportAndReplaceUnusableFile() throws IOException {
+        final String valid = Files.readString(file.path());
+        for (final String content :
+                List.of("", valid.substring(0, 4120), valid.replace("journal-1", "journal-2"), "\u001b\u00ff\0")) {
+            Files.writeString(file.path(), content);
+            assertEquals(
+                    "it is truncated, damaged or has an unknown format",
+                    file.read().problem());
+            file.write("start; at 2");
+            assertEquals("[start; at 2]", read());
+        }
+    }
+
+    @Test
+    void shouldReadAndKeepOnlyTheStartOfAHugeFile() throws IOException {
+        try (RandomAccessFile huge = new RandomAccessFile(file.path().toFile(), "rw")) {
+            huge.setLength(1L << 32);
+        }
+        assertEquals("[start; at 1]", read());
+        file.write("start; at 2");
+        assertEquals(36 * 1024, Files.size(file.path()));
+    }
+
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldNotOpenAPipe() throws IOException, InterruptedException {
+        Files.delete(file.path());
+        final Process mkfifo = new ProcessBuilder("mkfifo", file.path().toString()).start();
+        assertEquals(0, mkfifo.waitFor());
+        assertEquals("[]Not a regular file", read());
+        assertThrows(IOException.class, () -> file.write("start; at 2"));
+    }
+
+    @Test
+    void shouldSkipInvalidEntriesAndUnknownFields() throws IOException {
+        file.write(" | later; at 1 | start; at x | formed; members one | formed; members 4294967295; later 1");
+        assertEquals("[formed; members 4294967295]", read());
+    }
+}

@@ -1,0 +1,352 @@
+package org.gatun.engine.runtime.journal;
+
+import static org.gatun.engine.journal.JournalField.DROPPED;
+import static org.gatun.engine.journal.JournalField.MEMBERS;
+import static org.gatun.engine.journal.JournalField.PAUSE;
+import static org.gatun.engine.journal.JournalField.RING;
+import static org.gatun.engine.journal.JournalField.STOPPED;
+import static org.gatun.engine.journal.JournalField.TEXT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.gatun.engine.LogCapture;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemParametersBuilder;
+import org.gatun.engine.journal.Journal;
+import org.gatun.engine.journal.JournalEntry;
+import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalFile;
+import org.gatun.engine.journal.VoteCount;
+import org.gatun.engine.journal.VoteCount.Device;
+import org.gatun.engine.totem.NodeIdConflict;
+import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.StallTracker;
+import org.gatun.engine.totem.srp.unicast.ReportExchange;
+import org.gatun.engine.worker.WorkerThread;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what node 1 records and saves over successive runs, on a manual clock. The token timeout is three seconds. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class JournalRecorderTest {
+    private static final int[] NONE = {};
+
+    @AutoClose("shutdownAndAwait")
+    private final WorkerThread worker = new WorkerThread("journal");
+
+    @AutoClose
+    private final LogCapture log = new LogCapture("TOTEM");
+
+    private TotemParameters parameters = new TotemParametersBuilder(2).build(1);
+
+    @TempDir
+    private Path directory;
+
+    private StallTracker stalls;
+    private JournalRecorder recorder;
+    private volatile long nowMs = 1000;
+    private long stepMs;
+    private RingId ring = RingId.NONE;
+    private int[] members;
+
+    @BeforeEach
+    void start() {
+        stalls = new StallTracker();
+        recorder = new JournalRecorder(null, stalls, () -> parameters, this::nowNs, () -> nowMs + stepMs);
+        members = NONE;
+        form(1, 2, 3);
+    }
+
+    private long nowNs() {
+        return nowMs * 1_000_000;
+    }
+
+    /** Each reading of the writer's clock is a second later, so that its rate limit does not delay the test. */
+    private void persist() {
+        final AtomicLong clockNs = new AtomicLong();
+        recorder.persistWith(
+                new JournalWriter(new JournalFile(directory, 1), worker, () -> clockNs.addAndGet(1_000_000_000)));
+    }
+
+    private void drain() {
+        do {
+            CompletableFuture.runAsync(() -> {}, worker::executeDetached).join();
+        } while (worker.doWork(0) > 0);
+    }
+
+    private CompletableFuture<Void> hang() {
+        final CompletableFuture<Void> end = new CompletableFuture<>();
+        worker.executeDetached(end::join);
+        return end;
+    }
+
+    private void pass(final long ms, final boolean hasToken) {
+        for (long left = ms; left > 0; left -= 500) {
+            nowMs += Math.min(left, 500);
+            if (hasToken) {
+                stalls.onToken(nowNs(), 0);
+            }
+            recorder.doWork(nowNs());
+        }
+    }
+
+    private static int[] without(final int[] nodes, final int[] others) {
+        return Arrays.stream(nodes)
+                .filter(id -> Arrays.stream(others).noneMatch(other -> other == id))
+                .toArray();
+    }
+
+    private void install(final int... nodes) {
+        recorder.onGather(GatherReason.JOIN_IN_OPERATIONAL);
+        stalls.onToken(nowNs(), 0);
+        ring = new RingId(1, ring.sequence() + 1);
+        recorder.onRingFormed(ring, nodes, without(nodes, members), without(members, nodes), without(members, nodes));
+        members = nodes;
+    }
+
+    private void count(final int votes, final Device device) {
+        recorder.onVotes(new VoteCount(ring, votes >= 2, votes, 3, 2, device));
+    }
+
+    private void form(final int... nodes) {
+        install(nodes);
+        count(nodes.length, Device.NONE);
+        recorder.onSynchronised();
+    }
+
+    private Journal journal() {
+        return Journal.parse(recorder.text());
+    }
+
+    private List<JournalEntry> entries(final Kind kind) {
+        return journal().entries().stream()
+                .filter(entry -> entry.kind() == kind)
+                .toList();
+    }
+
+    private List<JournalEntry> saved() {
+        drain();
+        return new JournalFile(directory, 1).read().journal().entries();
+    }
+
+    private List<Kind> savedKinds() {
+        return saved().stream().map(JournalEntry::kind).toList();
+    }
+
+    @Test
+    void shouldMeasureOneChangeFromLastTokenToSynchronisationAcrossClockStep() {
+        pass(3000, false);
+        recorder.onGather(GatherReason.TOKEN_LOST_IN_OPERATIONAL);
+        stepMs = 60_000;
+        pass(3600, false);
+        install(1, 2);
+        pass(400, true);
+        form(1);
+        assertEquals(
+                "formed; at 68000; step 60000; ring 1.3; before 1.1; members 1; missing 3 2; stopped 7000; token 3000;"
+                        + " quorum no; was yes; votes 1; expected 3; needed 2",
+                journal().entries().get(2).toString());
+        assertEquals(Optional.of(Instant.ofEpochMilli(61_000)), journal().noQuorumSince());
+        assertEquals(journal().noQuorumSince(), journal().missingSince(3));
+        assertEquals(Optional.empty(), journal().missingSince(1));
+    }
+
+    @Test
+    void shouldNotCountIdleTokenBeforeExitNotice() {
+        pass(500, false);
+        recorder.onMemberExited(3);
+        recorder.onGather(GatherReason.JOIN_IN_OPERATIONAL);
+        pass(20, false);
+        form(1, 2);
+        assertTrue(recorder.text().contains("exited 3; stopped 20;"), recorder::text);
+    }
+
+    @Test
+    void shouldRecordStallsWithoutBlamingAnOldPause() {
+        nowMs += 2400;
+        pass(100, true);
+        pass(10_000, true);
+        pass(2000, false);
+        assertEquals(2000, journal().entries().getLast().number(STOPPED));
+        pass(100, true);
+        assertEquals(
+                "[stall; at 3500; ring 1.1; stopped 2500; pause 1500, stall; at 15600; ring 1.1; stopped 2100]",
+                entries(Kind.STALL).toString());
+        form(1, 2);
+        assertFalse(entries(Kind.FORMED).getLast().has(PAUSE));
+    }
+
+    private void lag(final long ms, final int member) {
+        for (long left = ms; left > 0; left -= 100) {
+            pass(100, false);
+            stalls.onToken(nowNs(), member);
+        }
+    }
+
+    @Test
+    void shouldRecordStallWhileTokenRotatesAndBlameMemberOnlyThen() {
+        lag(3000, 2);
+        assertTrue(recorder.text().endsWith("stopped 3000; lagging 2"), recorder::text);
+        pass(100, true);
+        pass(2000, false);
+        lag(100, 2);
+        pass(100, true);
+        assertEquals(
+                "[stall; at 4100; ring 1.1; stopped 3100; lagging 2, stall; at 6300; ring 1.1; stopped 2200]",
+                entries(Kind.STALL).toString());
+        lag(7000, 3);
+        form(1, 2);
+        assertTrue(recorder.text().contains("missing 3; stopped 7000; lagging 3;"), recorder::text);
+    }
+
+    @Test
+    void shouldNotTakeHoldBeforeReloadForStall() {
+        final TotemParameters reloaded = parameters;
+        parameters = new TotemParametersBuilder(2).with("token", 30_000).build(1);
+        pass(5000, false);
+        parameters = reloaded;
+        pass(1, true);
+        assertEquals(List.of(), entries(Kind.STALL));
+    }
+
+    @Test
+    void shouldRecordEachChangeOfTheDeviceVoteOnce() {
+        form(1);
+        count(2, Device.VOTING);
+        pass(1000, true);
+        count(1, Device.ABSTAINING);
+        count(1, Device.ABSTAINING);
+        assertEquals(
+                List.of("the quorum device cast its vote", "the quorum device withdrew its vote"),
+                entries(Kind.VOTES).stream().map(entry -> entry.text(TEXT)).toList());
+        assertEquals(Optional.of(Instant.ofEpochMilli(2000)), journal().noDeviceVoteSince());
+    }
+
+    @Test
+    void shouldRecordOnlyRecentReasonOfPeerAndKeepItFromForgingEntries() {
+        recorder.expectExit(2, "old");
+        pass(60_000, true);
+        recorder.expectExit(3, "a | crash; at 1\n");
+        form(1);
+        assertEquals(
+                "[peer-exit; at 61000; ring 1.1; node 3; text a ? crash, at 1?]",
+                entries(Kind.PEER_EXIT).toString());
+    }
+
+    @Test
+    void shouldNotTouchDiskUntilStallAndKeepThatAfterCrash() throws IOException {
+        persist();
+        drain();
+        Files.delete(directory.resolve("journal_1"));
+        pass(60_000, true);
+        drain();
+        assertFalse(Files.exists(directory.resolve("journal_1")));
+        pass(7000, false);
+        drain();
+        start();
+        persist();
+        drain();
+        assertEquals(
+                "[crash; at 62500; ring 1.1; stopped 1500]", entries(Kind.CRASH).toString());
+    }
+
+    @Test
+    void shouldKeepEarlierRunsAndNamesIfEngineExitsWhileDiskHangs() {
+        recorder.onNodes(List.of(new NodeEntry(0, 3, "gamma", List.of(), List.of(), 1)));
+        persist();
+        drain();
+        final CompletableFuture<Void> end = hang();
+        start();
+        persist();
+        while (!recorder.text().endsWith("the disk does not respond")) {
+            pass(1, true);
+        }
+        recorder.onExit("transport error", 1);
+        form(1);
+        end.complete(null);
+        assertEquals(
+                List.of(Kind.START, Kind.FORMED, Kind.CRASH, Kind.FORMER_NAME, Kind.START, Kind.FORMED, Kind.EXIT),
+                savedKinds());
+        assertEquals("gamma", saved().get(3).text(TEXT));
+    }
+
+    @Test
+    void shouldQueueOneWriteWhileDiskHangs() throws IOException {
+        persist();
+        drain();
+        final CompletableFuture<Void> end = hang();
+        IntStream.range(0, 100).forEach(recorder::onReload);
+        end.complete(null);
+        assertEquals(103, saved().size());
+        assertEquals("2", Files.readString(directory.resolve("journal_1")).split(" ")[2], "the generation");
+    }
+
+    @Test
+    void shouldReportUnusableFileAndResumeWithoutNewEntry() throws IOException {
+        final Path other = Files.writeString(directory.resolve("other"), "data");
+        final Path path = Files.createSymbolicLink(directory.resolve("journal_1"), other);
+        persist();
+        drain();
+        pass(5000, true);
+        drain();
+        assertEquals(2, log.takeIds("journal-not-saved").size(), "one warning each for reading and writing");
+        assertTrue(journal().entries().getLast().has(TEXT));
+        assertEquals("data", Files.readString(other));
+        Files.delete(path);
+        pass(5000, true);
+        assertEquals(List.of(Kind.DAMAGE, Kind.START, Kind.FORMED, Kind.SAVED), savedKinds());
+        assertFalse(journal().entries().getLast().has(TEXT));
+    }
+
+    @Test
+    void shouldKeepOutageThroughReloadsAndFlappingAndCountWhatIsDropped() {
+        form(1);
+        form(1, 2, 3);
+        for (int i = 0; i < 200; i++) {
+            recorder.onReload(i);
+            form(1, 2);
+            form(1);
+            form(1, 2, 3);
+        }
+        final List<String> rings =
+                entries(Kind.FORMED).stream().map(entry -> entry.text(RING)).toList();
+        assertEquals(List.of("1.1", "1.2", "1.3", "1.4"), rings.subList(0, 4));
+        assertEquals(ring.toString(), rings.getLast());
+        assertEquals(
+                805,
+                journal().entries().stream()
+                        .mapToLong(entry -> 1 + entry.number(DROPPED))
+                        .sum());
+    }
+
+    @Test
+    void shouldFitLargestRingAndLatestConflictsIntoReport() {
+        recorder.onNodes(IntStream.range(-128, 0)
+                .mapToObj(id -> new NodeEntry(0, id, "n".repeat(999), List.of(), List.of(), 1))
+                .toList());
+        for (int i = 1; i <= 20; i++) {
+            recorder.idConflict(NodeIdConflict.UNLISTED_ADDRESS, -i);
+            recorder.linksMissing("1-2 ".repeat(9999));
+            form(IntStream.range(-128 * i, -128 * (i - 1)).toArray());
+            assertTrue(recorder.text().length() <= ReportExchange.MAX_LENGTH);
+        }
+        assertEquals(128, entries(Kind.FORMED).getLast().nodes(MEMBERS).size());
+        assertEquals(-13, journal().conflicts().getFirst().nodeId());
+    }
+}
