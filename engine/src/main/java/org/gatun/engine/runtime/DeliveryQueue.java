@@ -72,8 +72,8 @@ final class DeliveryQueue implements RingListener {
     }
 
     @Override
-    public void onUnacknowledgedMessages() {
-        publish(null, groups::onUnacknowledgedMessages);
+    public void onUnconfirmedMessages() {
+        publish(null, groups::onUnconfirmedMessages);
     }
 
     @Override

@@ -16,15 +16,15 @@ import org.slf4j.Logger;
 /**
  * Orders the events of a client process across its cpg and quorum connections, which it may read at any time.
  *
- * <p>From an eviction until its next quorum, a node delivers <em>minority messages</em>, which the other nodes may never
- * get. <b>Invariant:</b> a process reads those after a report that quorum is lost, and before the report that it is back.
+ * <p>A <em>contested</em> message is one that the other nodes may never get; PROTOCOL, "The last writes of a ring", says when a
+ * node delivers such messages. <b>Invariant:</b> a process reads those after a report that quorum is lost, and before the report that it is back.
  * If the node merges without losing its quorum, only the processes that get such a message are sent that first report.
  * Neither the ring nor any other process waits for a late one.
  *
  * <pre>
  *  event                   after               waits until the process has read
  *  any message             a quorum event      its quorum events
- *  any other event         a minority message  its cpg events
+ *  any other event         a contested message  its cpg events
  *  any                     one that waits      the same
  * </pre>
  *
@@ -51,7 +51,7 @@ public final class EventSequencer {
         VIEW
     }
 
-    private record Event(ClientSession session, Kind kind, boolean isMinority, MemorySegment bytes, int headLength) {}
+    private record Event(ClientSession session, Kind kind, boolean isContested, MemorySegment bytes, int headLength) {}
 
     private static final class Client {
         private final ArrayDeque<Event> waiting = new ArrayDeque<>();
@@ -59,7 +59,7 @@ public final class EventSequencer {
         private boolean isInformed;
 
         private boolean mayHaveUnreadQuorum = true;
-        private boolean mayHaveUnreadMinority;
+        private boolean mayHaveUnreadContested;
         private boolean isTracking;
         private long waitingSinceNs;
         private long waitingBytes;
@@ -71,7 +71,7 @@ public final class EventSequencer {
     private final Map<Integer, Client> clients = new HashMap<>();
 
     private boolean isQuorate = true;
-    private boolean isInMinority;
+    private boolean areMessagesContested;
     private long waitingBytes;
 
     EventSequencer(final ServiceManager manager) {
@@ -79,9 +79,9 @@ public final class EventSequencer {
         this.timer = manager.timers.create(this::poll);
     }
 
-    /** Makes all messages count as minority messages until the next report of quorum. */
-    void beginMinority() {
-        isInMinority = true;
+    /** Makes all messages count as contested messages until the next report of quorum. */
+    void contestMessages() {
+        areMessagesContested = true;
         manager.dispatcher().sessionsOf(Service::reportsQuorum).forEach(session -> {
             final Client client = clients.computeIfAbsent(session.pid(), _ -> new Client());
             client.isInformed |= !isQuorate;
@@ -89,9 +89,9 @@ public final class EventSequencer {
         });
     }
 
-    /** Returns whether the messages that are sent now are minority messages. */
-    public boolean isInMinority() {
-        return isInMinority;
+    /** Returns whether the messages that are sent now are contested messages. */
+    public boolean areMessagesContested() {
+        return areMessagesContested;
     }
 
     boolean isQuorate() {
@@ -103,24 +103,24 @@ public final class EventSequencer {
         isQuorate = quorate;
         for (final Client client : clients.values()) {
             client.isInformed = !quorate;
-            if (isInMinority && client.waiting.isEmpty()) {
+            if (areMessagesContested && client.waiting.isEmpty()) {
                 // No event waits for a process that only queries, so its time begins here.
                 client.waitingSinceNs = manager.timers.nowNs();
             }
         }
-        isInMinority &= !quorate;
+        areMessagesContested &= !quorate;
         if (!clients.isEmpty()) {
             timer.start(POLL_NS);
         }
     }
 
-    /** Returns whether a query must find no quorum, because the process may still be reading minority messages. */
+    /** Returns whether a query must find no quorum, because the process may still be reading contested messages. */
     public boolean hidesQuorumFrom(final ClientSession session) {
         final Client client = clientOf(session);
         return client != null
                 && (client.isInformed
-                        || client.mayHaveUnreadMinority
-                        || client.waiting.stream().anyMatch(Event::isMinority));
+                        || client.mayHaveUnreadContested
+                        || client.waiting.stream().anyMatch(Event::isContested));
     }
 
     /** Returns whether events wait for the process of a session. */
@@ -143,12 +143,12 @@ public final class EventSequencer {
             final long offset,
             final int length) {
         final Client client = clientOf(session);
-        final boolean isMinority = isInMinority && kind == Kind.MESSAGE;
-        if (client != null && isMinority && !client.isInformed) {
+        final boolean isContested = areMessagesContested && kind == Kind.MESSAGE;
+        if (client != null && isContested && !client.isInformed) {
             client.isInformed = true;
             manager.loaded().forEach(service -> service.reportQuorumLoss(session.pid()));
         }
-        if (client == null || (client.waiting.isEmpty() && admit(session.pid(), client, kind, isMinority, false))) {
+        if (client == null || (client.waiting.isEmpty() && admit(session.pid(), client, kind, isContested, false))) {
             session.event(head, 0, headLength, body, offset, length);
             return;
         }
@@ -159,7 +159,7 @@ public final class EventSequencer {
         final MemorySegment bytes = Arena.ofAuto().allocate((long) headLength + length, Long.BYTES);
         MemorySegment.copy(head, 0, bytes, 0, headLength);
         MemorySegment.copy(body, offset, bytes, headLength, length);
-        client.waiting.add(new Event(session, kind, isMinority, bytes, headLength));
+        client.waiting.add(new Event(session, kind, isContested, bytes, headLength));
         client.waitingBytes += bytes.byteSize() + EVENT_OVERHEAD;
         waitingBytes += bytes.byteSize() + EVENT_OVERHEAD;
         while (waitingBytes > CAPACITY) {
@@ -177,9 +177,9 @@ public final class EventSequencer {
 
     /** Returns whether an event may be sent now, and if so records that it is. */
     private boolean admit(
-            final int pid, final Client client, final Kind kind, final boolean isMinority, final boolean isOverdue) {
+            final int pid, final Client client, final Kind kind, final boolean isContested, final boolean isOverdue) {
         if ((kind == Kind.MESSAGE && client.mayHaveUnreadQuorum && hasUnread(pid, Service::reportsQuorum))
-                || (!isMinority && client.mayHaveUnreadMinority && hasUnread(pid, Service::deliversMessages))) {
+                || (!isContested && client.mayHaveUnreadContested && hasUnread(pid, Service::deliversMessages))) {
             if (!isOverdue) {
                 return false;
             }
@@ -191,8 +191,8 @@ public final class EventSequencer {
         client.isTracking |= kind == Kind.QUORUM;
         // A process that only queries may still be in the callback of its last message, until it has read the next
         // event.
-        client.mayHaveUnreadMinority &= kind == Kind.VIEW && !client.isTracking && !isOverdue;
-        client.mayHaveUnreadMinority |= isMinority;
+        client.mayHaveUnreadContested &= kind == Kind.VIEW && !client.isTracking && !isOverdue;
+        client.mayHaveUnreadContested |= isContested;
         return true;
     }
 
@@ -205,12 +205,14 @@ public final class EventSequencer {
     private void poll() {
         clients.forEach((pid, client) -> {
             sendWaiting(pid, client, false);
-            if (!isInMinority && client.waiting.isEmpty()) {
-                client.mayHaveUnreadMinority &= hasUnread(pid, Service::deliversMessages) && !isOverdue(client);
+            if (!areMessagesContested && client.waiting.isEmpty()) {
+                client.mayHaveUnreadContested &= hasUnread(pid, Service::deliversMessages) && !isOverdue(client);
             }
         });
-        clients.values().removeIf(client -> !isInMinority && client.waiting.isEmpty() && !client.mayHaveUnreadMinority);
-        if (waitingBytes > 0 || (!isInMinority && !clients.isEmpty())) {
+        clients.values()
+                .removeIf(
+                        client -> !areMessagesContested && client.waiting.isEmpty() && !client.mayHaveUnreadContested);
+        if (waitingBytes > 0 || (!areMessagesContested && !clients.isEmpty())) {
             timer.start(POLL_NS);
         }
     }
@@ -218,7 +220,7 @@ public final class EventSequencer {
     private void sendWaiting(final int pid, final Client client, final boolean isFull) {
         final long nowNs = manager.timers.nowNs();
         for (Event event = client.waiting.peek(); event != null; event = client.waiting.peek()) {
-            if (!admit(pid, client, event.kind, event.isMinority, isFull || isOverdue(client))) {
+            if (!admit(pid, client, event.kind, event.isContested, isFull || isOverdue(client))) {
                 return;
             }
             client.waiting.remove();

@@ -83,10 +83,10 @@ public abstract class Service {
     }
 
     /** Called if clients must see no further messages of this node until the quorum of the next ring has been reported. */
-    public void holdEvents() {}
+    public void deferEvents() {}
 
-    /** Called after each synchronisation, which has reported the quorum, and when the held messages are contested. */
-    public void releaseEvents() {}
+    /** Called after each synchronisation, which has reported the quorum, and when the unconfirmed messages are contested. */
+    public void resumeEvents() {}
 
     /** Called when a client has connected. */
     public void connected(final ClientSession session) {}

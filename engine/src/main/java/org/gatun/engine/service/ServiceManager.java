@@ -60,7 +60,7 @@ public final class ServiceManager implements TotemGroupListener {
     private Runnable whenStopped;
     private int[] members = {};
     private boolean stopping;
-    private boolean areEventsHeld;
+    private boolean hasUnconfirmedMessages;
     private int visitsLeft = STOP_VISITS;
 
     /**
@@ -227,10 +227,10 @@ public final class ServiceManager implements TotemGroupListener {
     }
 
     @Override
-    public void onUnacknowledgedMessages() {
+    public void onUnconfirmedMessages() {
         if (sequencer.isQuorate()) {
-            areEventsHeld = true;
-            loaded().forEach(Service::holdEvents);
+            hasUnconfirmedMessages = true;
+            loaded().forEach(Service::deferEvents);
         } else {
             // Only a node that has kept its quorum may carry messages into the next ring.
             onContestedMessages();
@@ -239,13 +239,13 @@ public final class ServiceManager implements TotemGroupListener {
 
     @Override
     public void onContestedMessages() {
-        sequencer.beginMinority();
-        releaseEvents();
+        sequencer.contestMessages();
+        resumeEvents();
     }
 
-    private void releaseEvents() {
-        areEventsHeld = false;
-        loaded().forEach(Service::releaseEvents);
+    private void resumeEvents() {
+        hasUnconfirmedMessages = false;
+        loaded().forEach(Service::resumeEvents);
     }
 
     @Override
@@ -325,10 +325,10 @@ public final class ServiceManager implements TotemGroupListener {
 
     private void onSyncCompleted() {
         Loggers.get("MAIN").info(LogMarkers.NOTICE, "Completed service synchronization, ready to provide service.");
-        if (!sequencer.isQuorate() && (areEventsHeld || control.isEvicted())) {
-            sequencer.beginMinority();
+        if (!sequencer.isQuorate() && (hasUnconfirmedMessages || control.isEvicted())) {
+            sequencer.contestMessages();
         }
-        releaseEvents();
+        resumeEvents();
         groups.synchronisationComplete();
         runtimeKeys.publishSafeDelivery(control.supportsSafeDelivery());
         dispatcher.allowConnections();

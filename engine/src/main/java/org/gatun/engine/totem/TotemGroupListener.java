@@ -25,10 +25,10 @@ public interface TotemGroupListener {
     void onConfigurationChange(boolean transitional, RingId ringId, int[] members, int[] left, int[] joined);
 
     /**
-     * Reports that a ring ends with messages that no quorum may hold. They are delivered next, and
+     * Reports that a ring ends with unconfirmed messages, which no quorum is known to have. They are delivered next, and
      * clients must not see them before the quorum of the new ring.
      */
-    void onUnacknowledgedMessages();
+    void onUnconfirmedMessages();
 
     /**
      * Reports that other nodes may have continued without those messages. Clients must read them without quorum, although

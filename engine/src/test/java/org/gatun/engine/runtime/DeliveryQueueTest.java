@@ -269,7 +269,7 @@ final class DeliveryQueueTest {
                 final int[] joined) {}
 
         @Override
-        public void onUnacknowledgedMessages() {}
+        public void onUnconfirmedMessages() {}
 
         @Override
         public void onTokenSent() {

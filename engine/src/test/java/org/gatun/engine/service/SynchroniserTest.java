@@ -95,7 +95,7 @@ final class SynchroniserTest {
         }
 
         @Override
-        public void onUnacknowledgedMessages() {}
+        public void onUnconfirmedMessages() {}
 
         @Override
         public void onTokenSent() {

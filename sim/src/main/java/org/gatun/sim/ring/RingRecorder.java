@@ -246,8 +246,8 @@ public final class RingRecorder implements RingListener {
     }
 
     @Override
-    public void onUnacknowledgedMessages() {
-        layer.onUnacknowledgedMessages();
+    public void onUnconfirmedMessages() {
+        layer.onUnconfirmedMessages();
     }
 
     @Override

@@ -358,7 +358,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     }
 
     @Override
-    public void onUnacknowledgedMessages() {
+    public void onUnconfirmedMessages() {
         firstHeldEvent = firstHeldEvent < 0 ? events.size() : firstHeldEvent;
     }
 

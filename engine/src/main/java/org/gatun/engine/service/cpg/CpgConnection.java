@@ -34,7 +34,7 @@ final class CpgConnection {
 
     boolean isFinalised;
     /** Whether {@link CpgEventGate} queues the events of this client. */
-    boolean isHeld;
+    boolean isDeferred;
     /** Whether the client has enabled datagrams and the end-of-ring marker. */
     boolean hasDatagrams;
     /** Whether the last join has requested the initial ring configuration. */

@@ -46,7 +46,7 @@ final class CpgDatagrams {
         }
     }
 
-    /** Passes a member's datagram to the local members, except those whose events are held or backlogged. */
+    /** Passes a member's datagram to the local members, except those whose events are deferred or backlogged. */
     void onDatagram(final MessageReader datagram, final int nodeId) {
         final int length = datagram.length() - DATA;
         final CpgGroup group = length < 0 || length > CpgMessages.DATAGRAM_MAX ? null : groups.find(datagram, GROUP);
@@ -63,7 +63,7 @@ final class CpgDatagrams {
         for (final CpgConnection to : group.connections) {
             if (to.hasDatagrams
                     && to.receives()
-                    && !to.isHeld
+                    && !to.isDeferred
                     && !context.sequencer().isDelaying(to.session)
                     && !to.session.isQueueing()) {
                 to.session.event(event.segment(), 0, event.length(), datagram.segment(), data, length);

@@ -10,7 +10,7 @@ import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.ResponseHeader;
 
 /**
- * Sends events to cpg clients. It is closed from the end of a ring with messages that no quorum may hold until the next
+ * Sends events to cpg clients. It is closed from the end of a ring with unconfirmed messages until the next
  * synchronisation has reported the quorum, or they are contested.
  * A client that gets a message meanwhile has that and all further events
  * queued. They are the rest of one ring and the changes of its group, as no new message is sent during a
@@ -35,10 +35,10 @@ final class CpgEventGate {
     void open() {
         isClosed = false;
         for (Event event = queued.poll(); event != null; event = queued.poll()) {
-            if (event.connection.isHeld && event.connection.incarnation != 0 && sequencer.isInMinority()) {
+            if (event.connection.isDeferred && event.connection.incarnation != 0 && sequencer.areMessagesContested()) {
                 sendQuorumLost(event.connection);
             }
-            event.connection.isHeld = false;
+            event.connection.isDeferred = false;
             final int bodyLength = (int) event.bytes.byteSize() - event.headLength;
             sequencer.send(
                     event.connection.session,
@@ -83,15 +83,15 @@ final class CpgEventGate {
             connection.session.event(head.segment(), 0, head.length(), body, offset, length);
             return;
         }
-        connection.isHeld |= isClosed && kind == EventSequencer.Kind.MESSAGE;
-        if (!connection.isHeld) {
+        connection.isDeferred |= isClosed && kind == EventSequencer.Kind.MESSAGE;
+        if (!connection.isDeferred) {
             sequencer.send(connection.session, kind, head.segment(), head.length(), body, offset, length);
         } else {
-            hold(connection, kind, head, body, offset, length);
+            defer(connection, kind, head, body, offset, length);
         }
     }
 
-    private void hold(
+    private void defer(
             final CpgConnection connection,
             final EventSequencer.Kind kind,
             final MessageWriter head,

@@ -163,12 +163,12 @@ public final class CpgService extends Service {
     }
 
     @Override
-    public void holdEvents() {
+    public void deferEvents() {
         gate.close();
     }
 
     @Override
-    public void releaseEvents() {
+    public void resumeEvents() {
         gate.open();
     }
 

@@ -237,8 +237,8 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     }
 
     @Override
-    public void onUnacknowledgedMessages() {
-        services.onUnacknowledgedMessages();
+    public void onUnconfirmedMessages() {
+        services.onUnconfirmedMessages();
     }
 
     @Override

@@ -418,7 +418,7 @@ final class CmapServiceTest {
             }
 
             @Override
-            public void onUnacknowledgedMessages() {}
+            public void onUnconfirmedMessages() {}
 
             @Override
             public void onTokenSent() {

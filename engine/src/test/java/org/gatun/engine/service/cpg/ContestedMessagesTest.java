@@ -58,7 +58,7 @@ final class ContestedMessagesTest {
         List.of(writer, withoutQuorum, poller, bulk, library).forEach(CpgClient::events);
 
         run(10 * TIMEOUT_MS);
-        node.manager().onUnacknowledgedMessages();
+        node.manager().onUnconfirmedMessages();
         writer.multicast("contested");
         ring.run();
         node.manager().onContestedMessages();
@@ -150,7 +150,7 @@ final class ContestedMessagesTest {
         member.events();
         service.onQuorumState(false, new int[] {1});
         assertEquals(List.of(0), reports(tracker));
-        node.manager().onUnacknowledgedMessages();
+        node.manager().onUnconfirmedMessages();
         withoutQuorum.multicast("unconfirmed");
         ring.run();
         service.onQuorumState(true, new int[] {1});

@@ -79,7 +79,7 @@ final class CpgDatagramsTest {
         receiver.session().setQueueing(true);
         sender.datagram(2, "backlogged", 10);
         receiver.session().setQueueing(false);
-        secondService.holdEvents();
+        secondService.deferEvents();
         sender.multicast("a");
         ring.run();
         sender.datagram(2, "held", 4);

@@ -67,7 +67,7 @@ final class CpgServiceTest {
         final CpgClient closed = joined(two, 202, "g");
         final CpgClient remote = joined(one, 100, "g");
         List.of(sender, other, closed, remote).forEach(CpgClient::events);
-        secondService.holdEvents();
+        secondService.deferEvents();
         remote.multicast("early");
         ring.run();
         assertEquals(List.of(), other.events());
@@ -78,7 +78,7 @@ final class CpgServiceTest {
         closed.disconnect();
         ring.run();
         assertEquals(List.of(), sender.events());
-        secondService.releaseEvents();
+        secondService.resumeEvents();
         final List<String> expected = remote.events();
         assertEquals(5, expected.size());
         assertEquals(expected, sender.events());

@@ -77,7 +77,7 @@ final class RecordingPacketReceiver implements TotemGroupListener {
             final int[] joined) {}
 
     @Override
-    public void onUnacknowledgedMessages() {}
+    public void onUnconfirmedMessages() {}
 
     @Override
     public void onTokenSent() {}

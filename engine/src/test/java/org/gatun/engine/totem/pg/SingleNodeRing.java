@@ -198,7 +198,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
     }
 
     @Override
-    public void onUnacknowledgedMessages() {}
+    public void onUnconfirmedMessages() {}
 
     @Override
     public void onTokenSent() {

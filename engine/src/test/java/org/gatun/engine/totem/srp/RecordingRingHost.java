@@ -63,7 +63,7 @@ final class RecordingRingHost extends StubRingHost implements RingListener {
     public void onTokenReceived() {}
 
     @Override
-    public void onUnacknowledgedMessages() {}
+    public void onUnconfirmedMessages() {}
 
     @Override
     public void onTokenSent() {}

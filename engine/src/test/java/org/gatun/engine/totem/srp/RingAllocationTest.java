@@ -160,7 +160,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
     public void onTokenReceived() {}
 
     @Override
-    public void onUnacknowledgedMessages() {}
+    public void onUnconfirmedMessages() {}
 
     @Override
     public void onTokenSent() {}

@@ -412,7 +412,7 @@ final class FencingDeadlineTest {
     }
 
     /** Lets node 1 send a message that no other node receives. All frames are lost from then on. */
-    private static void sendUnacknowledged(final ScriptedRing cluster) {
+    private static void sendUnconfirmed(final ScriptedRing cluster) {
         cluster.run(200);
         cluster.loss = hop -> true;
         cluster.node(1).send(2);
@@ -441,7 +441,7 @@ final class FencingDeadlineTest {
     @Test
     void shouldReportTheLossWhenMergingWithAnyNodeThatHasEvictedIt() {
         try (ScriptedRing cluster = busyRing(5, 0, false)) {
-            sendUnacknowledged(cluster);
+            sendUnconfirmed(cluster);
             pauseBehindACut(cluster, 1, 2);
             cluster.runUntil(
                     "the eviction", deadlineMs(cluster), all -> all.node(3).operational(3, 4, 5));
@@ -459,7 +459,7 @@ final class FencingDeadlineTest {
     @ValueSource(booleans = {false, true})
     void shouldKeepTheQuorumIfTheEvictorHasRestarted(final boolean asCorosync) {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {
-            sendUnacknowledged(cluster);
+            sendUnconfirmed(cluster);
             pauseBehindACut(cluster, 1);
             cluster.run(deadlineMs(cluster));
             cluster.node(2).kill();
@@ -479,7 +479,7 @@ final class FencingDeadlineTest {
     @ValueSource(ints = {0, 40, 80})
     void shouldKeepTheQuorumWithARestartedNodeAfterAnyPause(final int percentOfTimeout) {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {
-            sendUnacknowledged(cluster);
+            sendUnconfirmed(cluster);
             cluster.node(2).kill();
             cluster.node(3).kill();
             cluster.node(1).pause();
@@ -498,7 +498,7 @@ final class FencingDeadlineTest {
             final ScriptedNode node = cluster.node(1);
             node.holdsSynchronisation = true;
             if (hasSent) {
-                sendUnacknowledged(cluster);
+                sendUnconfirmed(cluster);
             }
             cluster.loss = hop -> true;
             cluster.node(2).pause();
@@ -515,7 +515,7 @@ final class FencingDeadlineTest {
     @CsvSource({"2, false", "3, true"})
     void shouldReportTheLossOnlyIfTheDepartedMembersAreAQuorum(final int nodes, final boolean reports) {
         try (ScriptedRing cluster = busyRing(nodes, 0, false)) {
-            sendUnacknowledged(cluster);
+            sendUnconfirmed(cluster);
             cluster.node(1).pause();
             cluster.nodes.subList(1, nodes).forEach(node -> node.ring.updateQuorumRule(QuorumRule.NONE));
             cluster.run(3 * deadlineMs(cluster));
@@ -531,7 +531,7 @@ final class FencingDeadlineTest {
         try (ScriptedRing cluster = busyRing(2, 0, false)) {
             final ScriptedNode node = cluster.node(1);
             node.holdsSynchronisation = true;
-            sendUnacknowledged(cluster);
+            sendUnconfirmed(cluster);
             cluster.node(2).pause();
             cluster.runUntil("a ring of one", deadlineMs(cluster), all -> node.operational(1));
             node.views.clear();
@@ -544,7 +544,7 @@ final class FencingDeadlineTest {
     @Test
     void shouldMergeAtOnceWithAQuorumDevice() {
         try (ScriptedRing cluster = busyRing(2, 1, false)) {
-            sendUnacknowledged(cluster);
+            sendUnconfirmed(cluster);
             pauseBehindACut(cluster, 1);
             cluster.runUntil(
                     "the eviction", deadlineMs(cluster), all -> all.node(2).operational(2));
@@ -559,7 +559,7 @@ final class FencingDeadlineTest {
     @Test
     void shouldMergeAtOnceIfAQuorumHasStayedWithIt() {
         try (ScriptedRing cluster = busyRing(3, 0, false)) {
-            sendUnacknowledged(cluster);
+            sendUnconfirmed(cluster);
             pauseBehindACut(cluster, 1, 2);
             cluster.run(deadlineMs(cluster));
             cluster.node(3).ring.updateQuorumRule(new Majority(1, 0));
@@ -574,7 +574,7 @@ final class FencingDeadlineTest {
         try (ScriptedRing cluster = busyRing(3, 0, true)) {
             cluster.run(200);
             final int from = cluster.wire.size();
-            sendUnacknowledged(cluster);
+            sendUnconfirmed(cluster);
             assertEquals(List.of(), cluster.sent(from, TotemHeader.MCAST));
         }
     }

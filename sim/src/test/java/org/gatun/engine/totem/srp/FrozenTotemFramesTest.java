@@ -293,13 +293,13 @@ final class FrozenTotemFramesTest {
         assertTrue(token.decode(frame));
         token.encode(copy, frame.nodeId());
         final int count = token.members.size();
-        return "members=%s %s commitments=%s quorateSeq=%s heldSeq=%s usesLinkState=%s"
+        return "members=%s %s commitments=%s quorateSeq=%s unconfirmedSeq=%s usesLinkState=%s"
                 .formatted(
                         token.members,
                         capabilities(token.capabilities),
                         HexFormat.of().formatHex(token.commitments, 0, count * ExitNotice.COMMITMENT_LENGTH),
                         Arrays.toString(Arrays.copyOf(token.quorateSeq, count)),
-                        Arrays.toString(Arrays.copyOf(token.heldSeq, count)),
+                        Arrays.toString(Arrays.copyOf(token.unconfirmedSeq, count)),
                         token.usesLinkState);
     }
 
@@ -430,7 +430,7 @@ final class FrozenTotemFramesTest {
                 final int[] joined) {}
 
         @Override
-        public void onUnacknowledgedMessages() {}
+        public void onUnconfirmedMessages() {}
 
         @Override
         public void onTokenSent() {}

@@ -123,7 +123,7 @@ public final class CommitPhase {
         System.arraycopy(commitment, 0, token.commitments, mine * commitment.length, commitment.length);
         quorateSeq = Math.max(quorateSeq, receiveWindow.uniformRingSeq());
         token.quorateSeq[mine] = quorateSeq;
-        token.heldSeq[mine] = recovery.held.ringSeq();
+        token.unconfirmedSeq[mine] = recovery.unconfirmed.ringSeq();
         token.index = mine + 1;
     }
 

@@ -224,7 +224,7 @@ public final class FencingDeadline {
         return state == State.EXPIRED;
     }
 
-    /** Returns true if a quorum has evicted this node, which is about to report that it has none. */
+    /** Returns true if a quorum has evicted this node, which is about to report that it has none. Its messages are then contested. */
     public boolean isReportingEviction() {
         return isEvicted && (hasExpired() || isMinority);
     }

@@ -537,7 +537,7 @@ public final class Membership {
 
     /** Called when the services have reported the quorum of the installed ring. */
     public void onSynchronised() {
-        recovery.held.release();
+        recovery.unconfirmed.clear();
         if (ring.state() == RingState.OPERATIONAL) {
             deadline.onSynchronised();
             commit.onSynchronised();

@@ -23,7 +23,7 @@ public final class Recovery {
     /** The consecutive visits without the retransmission flag which show that no member has more to retransmit. */
     private static final int QUIET_VISITS = 2;
 
-    final HeldMessages held;
+    final UnconfirmedMessages unconfirmed;
 
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
@@ -63,7 +63,7 @@ public final class Recovery {
         this.receiveWindow = receiveWindow;
         this.sender = sender;
         this.oldRing = ring.oldRing;
-        this.held = new HeldMessages(ring);
+        this.unconfirmed = new UnconfirmedMessages(ring);
     }
 
     void enter(final CommitToken token, final long nowNs) {
@@ -192,10 +192,10 @@ public final class Recovery {
         // The messages that a quorum holds go first. They may end a synchronisation, which would release the events.
         receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
         if (!hasTransitionalQuorum() && receiveWindow.hasUnconfirmed(transMembers)) {
-            held.hold(transMembers);
+            unconfirmed.record(transMembers);
         }
-        if (!held.isEmpty()) {
-            ring.listener.onUnacknowledgedMessages();
+        if (!unconfirmed.isEmpty()) {
+            ring.listener.onUnconfirmedMessages();
         }
         // Nothing more can be learned about the rest, so it no longer waits in the ring.
         receiveWindow.acknowledgements.confirm(oldRing.highSeq());
@@ -210,8 +210,8 @@ public final class Recovery {
         sender.synchronising();
         // All transitional members have the remaining messages, but the departed members may not.
         receiveWindow.deliver(oldRing.highSeq(), oldRing.highSeq(), transMembers);
-        if (held.areContested(committed, joined)) {
-            held.release();
+        if (unconfirmed.areContested(committed, joined)) {
+            unconfirmed.clear();
             ring.trace.messagesContested();
             ring.listener.onContestedMessages();
         }

@@ -93,8 +93,11 @@ public final class McastSender {
     /** The messages sent with reserved numbers since the last visit began. */
     private int sentReserved;
 
+    /** This rotation's count, as in the Totem paper: the messages of the last visit, which are this node's share of the token's fcc. */
     private int trc;
+    /** The previous backlog: the waiting messages that this node has added to the token's backlog at its last visit. */
     private int pbl;
+    /** The current backlog: the messages that wait at this visit. */
     private int cbl;
 
     public McastSender(final RingContext ring, final ReceiveWindow receiveWindow, final FrameSegmenter segmenter) {

@@ -9,8 +9,8 @@ public interface RingListener {
     /** Delivers a packet, which is valid only during the call unless the listener retains it. */
     void onPacket(PooledFrame packet);
 
-    /** See {@link org.gatun.engine.totem.TotemGroupListener#onUnacknowledgedMessages}. */
-    void onUnacknowledgedMessages();
+    /** See {@link org.gatun.engine.totem.TotemGroupListener#onUnconfirmedMessages}. */
+    void onUnconfirmedMessages();
 
     /** See {@link org.gatun.engine.totem.TotemGroupListener#onContestedMessages}. */
     default void onContestedMessages() {}

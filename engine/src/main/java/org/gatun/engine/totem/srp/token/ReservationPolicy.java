@@ -10,7 +10,7 @@ import org.gatun.engine.totem.srp.wire.ReservationTable;
  *  recent senders         owners           a message is delivered everywhere
  *  one, or one at a time  the last sender  after D, and at its sender after 2 D
  *  two to five            all of them      within 2 D
- *  more                   none             after 3 D: each sender requests its numbers
+ *  more                   none             after up to 5 D: each sender requests its numbers
  * </pre>
  *
  * Does not allocate. Not thread-safe.

@@ -23,7 +23,7 @@ import org.gatun.engine.totem.ExitNotice;
  *
  * <p>An {@link ExtensionEnvelope} may follow, with the capabilities that all members so far support and then, 16 bytes
  * for each member, the commitment to its {@link ExitNotice} or zeros. Last come the u64 {@link #quorateSeq} and u64
- * {@link #heldSeq} of each member, and the u8 {@link #usesLinkState}. A C node forwards the token without the envelope.
+ * {@link #unconfirmedSeq} of each member, and the u8 {@link #usesLinkState}. A C node forwards the token without the envelope.
  * On the second rotation all members therefore see the same intersection, which is empty if any of them runs C corosync.
  */
 public final class CommitToken {
@@ -53,7 +53,7 @@ public final class CommitToken {
      */
     public final long[] quorateSeq = new long[NodeSet.MAX];
     /** For each member, the sequence number of the ring whose last messages it holds back from its clients, or 0. */
-    public final long[] heldSeq = new long[NodeSet.MAX];
+    public final long[] unconfirmedSeq = new long[NodeSet.MAX];
     /** Whether all members so far form this ring by link-state rules. The others send no probes. */
     public boolean usesLinkState;
 
@@ -104,7 +104,7 @@ public final class CommitToken {
         capabilities = frame.length() <= last ? 0 : ExtensionEnvelope.capabilities(frame, end);
         for (int i = 0; i < count; i++) {
             quorateSeq[i] = capabilities == 0 ? 0 : frame.getLong(seqs + HISTORY_LENGTH * i);
-            heldSeq[i] = capabilities == 0 ? 0 : frame.getLong(seqs + HISTORY_LENGTH * i + Long.BYTES);
+            unconfirmedSeq[i] = capabilities == 0 ? 0 : frame.getLong(seqs + HISTORY_LENGTH * i + Long.BYTES);
         }
         usesLinkState = capabilities != 0 && frame.getByte(last) != 0;
         if (capabilities != 0) {
@@ -130,7 +130,7 @@ public final class CommitToken {
         capabilities = 0;
         Arrays.fill(commitments, (byte) 0);
         Arrays.fill(quorateSeq, 0);
-        Arrays.fill(heldSeq, 0);
+        Arrays.fill(unconfirmedSeq, 0);
         usesLinkState = true;
     }
 
@@ -161,7 +161,7 @@ public final class CommitToken {
         final int seqs = end + commitmentsLength;
         for (int i = 0; i < count; i++) {
             frame.putLong(seqs + HISTORY_LENGTH * i, quorateSeq[i]);
-            frame.putLong(seqs + HISTORY_LENGTH * i + Long.BYTES, heldSeq[i]);
+            frame.putLong(seqs + HISTORY_LENGTH * i + Long.BYTES, unconfirmedSeq[i]);
         }
         final int last = seqs + HISTORY_LENGTH * count;
         frame.putByte(last, usesLinkState ? 1 : 0);

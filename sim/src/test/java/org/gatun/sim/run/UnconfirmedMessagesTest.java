@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what follows a ring that ends with unconfirmed writes: after host resets, and on an evicted node. */
 @ExtendWith(DisableLoggingExtension.class)
-final class HeldMessagesTest {
+final class UnconfirmedMessagesTest {
     private static final long MS = 1_000_000;
     private static final int FAULT_MS = 2000;
     private static final int RESUME_MS = 30_000;

@@ -6,8 +6,8 @@ import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
- * Decides whether clients may read, with the quorum of a merged ring, the last messages of a ring that no quorum is known to
- * hold. They take those for completed writes, which is right only if no other node has completed writes that this one lacks.
+ * Decides whether clients may read, with the quorum of a merged ring, the <em>unconfirmed</em> messages of a ring: those that
+ * no quorum is known to have. They take those for completed writes, which is right only if no other node has completed writes that this one lacks.
  *
  * <p>The <em>survivors</em> are the transitional members of that ring. Their messages are <em>contested</em> if:
  *
@@ -19,16 +19,10 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *
  * A member that has restarted counts as crashed: what it knew is lost.
  *
- * <pre>
- *  from   event                                       to     effect
- *  empty  a ring ends with unconfirmed messages       held   the services hold their events
- *  held   newcomers join, and one of the rules holds  empty  clients read them without quorum
- *  held   the services have reported the quorum       empty  clients read them with that state
- * </pre>
- *
+ * <p>If no rule applies, the messages are <em>carried</em>. PROTOCOL, "The last writes of a ring", has the state table.
  * The model is {@code src/test/spin/uniform.pml} with {@code -DMERGES}. Confined to the ring thread.
  */
-final class HeldMessages {
+final class UnconfirmedMessages {
     private final RingContext ring;
     private final NodeSet survivors = new NodeSet();
     /** The other members of the messages' ring, except for those that have shown that they know nothing of it. */
@@ -36,18 +30,18 @@ final class HeldMessages {
 
     private long ringSeq;
 
-    HeldMessages(final RingContext ring) {
+    UnconfirmedMessages(final RingContext ring) {
         this.ring = ring;
     }
 
     /** Called if the installed ring ends with unconfirmed messages, before the next one is installed. */
-    void hold(final NodeSet transitional) {
+    void record(final NodeSet transitional) {
         ringSeq = ring.oldRing.seq();
         survivors.set(transitional);
         departed.setDifference(ring.members(), transitional);
     }
 
-    void release() {
+    void clear() {
         ringSeq = 0;
     }
 
@@ -55,7 +49,7 @@ final class HeldMessages {
         return ringSeq == 0;
     }
 
-    /** Returns the sequence number of the messages' ring, or 0 if none are held. */
+    /** Returns the sequence number of the messages' ring, or 0 if there are none. */
     long ringSeq() {
         return ringSeq;
     }
@@ -86,7 +80,7 @@ final class HeldMessages {
         for (final int nodeId : newcomers.toArray()) {
             final int i = token.members.indexOf(nodeId);
             final boolean isRival =
-                    !survivors.contains(nodeId) && (token.oldSeq[i] == ringSeq || token.heldSeq[i] == ringSeq);
+                    !survivors.contains(nodeId) && (token.oldSeq[i] == ringSeq || token.unconfirmedSeq[i] == ringSeq);
             // A member that has lost its ring id file numbers its later rings from the start.
             final boolean hasRenumbered = departed.contains(nodeId) && token.oldSeq[i] < ringSeq;
             if (token.quorateSeq[i] > (hasRenumbered ? 0 : ringSeq) || (hasLeftEarlier && isRival)) {
