@@ -17,7 +17,7 @@ import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.EngineMix;
 
 /**
- * The situations in which Gatun is, or once was, worse than C corosync; see docs/GUARANTEES.md. Times are multiples of
+ * The situations in which Gatun is, or once was, worse than C corosync; see docs/LIMITS.md. Times are multiples of
  * the token timeout T, so a member is excluded after 2.2. A node counts as healthy unless it restarts, or has a fault
  * for longer than that.
  */
