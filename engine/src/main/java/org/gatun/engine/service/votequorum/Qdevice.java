@@ -90,7 +90,7 @@ final class Qdevice {
             reply(session, deviceName.equals(name) ? CsError.OK : CsError.EXIST);
         } else if (isKnown() && !deviceName.equals(name)) {
             reply(session, CsError.EXIST);
-        } else if (requester != null || !messages.sendRegister(true, deviceName)) {
+        } else if (requester != null || !messages.sendRegister(deviceName)) {
             reply(session, CsError.TRY_AGAIN);
         } else {
             requester = session;
@@ -142,7 +142,7 @@ final class Qdevice {
             endWait();
             count.us.set(VoteNode.FLAGS_OF_QDEVICE, false);
             messages.sendNodeInfo(count.us);
-            result = messages.sendRegister(false, name) ? CsError.OK : CsError.NO_RESOURCES;
+            result = messages.sendUnregister(name) ? CsError.OK : CsError.NO_RESOURCES;
         }
         reply(session, result);
     }

@@ -40,6 +40,16 @@ final class QuorumCalculator {
         default void onRecalculated() {}
     }
 
+    /** How far a calculation may lower the quorum. */
+    enum Mode {
+        /** The quorum stays at least as high as it is. */
+        NO_DECREASE,
+        /** The quorum follows the expected votes, also downwards. */
+        ALLOW_DECREASE,
+        /** As {@link #ALLOW_DECREASE}, and a recalculation sets the expected votes to the number of voters present. */
+        BY_CURRENT_NODES
+    }
+
     final List<VoteNode> nodes = new ArrayList<>();
     final VoteNode us;
     final VoteNode device = new VoteNode(0);
@@ -120,22 +130,23 @@ final class QuorumCalculator {
     /**
      * Calculates the quorum for the current members. A positive {@code maximum} overrides the highest expected votes.
      */
-    Tally calculate(final boolean allowDecrease, final int maximum) {
-        int total = votesOfMembers();
-        int count = memberCount();
-        if (us.is(VoteNode.FLAG_QDEVICE_CAST_VOTE)) {
-            total += device.votes;
-            count++;
-        }
+    Tally calculate(final Mode mode, final int maximum) {
+        final int total = totalVotes();
+        final int count = memberCount() + (us.is(VoteNode.FLAG_QDEVICE_CAST_VOTE) ? 1 : 0);
         final int highest = maximum > 0 ? maximum : highestExpected();
         int needed = Math.max((highest + 2) / 2, (total + 2) / 2);
-        if (!allowDecrease) {
+        if (mode == Mode.NO_DECREASE) {
             needed = Math.max(quorum, needed);
         }
         if (settings.twoNode() && count <= 2) {
             needed = 1;
         }
         return new Tally(needed, total);
+    }
+
+    /** Returns the votes present: those of the members, and those of the quorum device if it casts them. */
+    private int totalVotes() {
+        return votesOfMembers() + (us.is(VoteNode.FLAG_QDEVICE_CAST_VOTE) ? device.votes : 0);
     }
 
     private Stream<VoteNode> memberNodes() {
@@ -162,14 +173,14 @@ final class QuorumCalculator {
     }
 
     /** Recalculates the quorum and updates the quorate state. */
-    void recalculate(final boolean allowDecrease, final boolean byCurrentNodes) {
+    void recalculate(final Mode mode) {
         int total = votesOfMembers();
         int count = memberCount();
         if (device.votes > 0) {
             total += device.votes;
             count++;
         }
-        final int maximum = byCurrentNodes ? count : 0;
+        final int maximum = mode == Mode.BY_CURRENT_NODES ? count : 0;
         if (total > us.expectedVotes) {
             us.expectedVotes = total;
             listener.onExpectedVotes(total);
@@ -178,8 +189,8 @@ final class QuorumCalculator {
             setTrackingBarrier(us.expectedVotes);
             listener.onTrackingBarrier(us.expectedVotes);
         }
-        final boolean downscales = settings.allowDownscale() && allowDecrease && maximum > 0;
-        final Tally tally = calculate(allowDecrease, downscales ? Math.max(expectedVotesBarrier, maximum) : maximum);
+        final boolean downscales = settings.allowDownscale() && maximum > 0;
+        final Tally tally = calculate(mode, downscales ? Math.max(expectedVotesBarrier, maximum) : maximum);
         quorum = tally.quorum() & QuorumSettings.QUORUM_MAX;
         if (maximum > 0) {
             setExpectedOfMembers(maximum);
@@ -215,8 +226,7 @@ final class QuorumCalculator {
 
     /** Returns the result of the last recalculation. */
     VoteCount result() {
-        return new VoteCount(
-                ringId, quorate, calculate(false, 0).totalVotes(), highestExpected(), quorum, deviceState());
+        return new VoteCount(ringId, quorate, totalVotes(), highestExpected(), quorum, deviceState());
     }
 
     private VoteCount.Device deviceState() {
@@ -256,8 +266,7 @@ final class QuorumCalculator {
         return waitForAllStatus
                 && !areAllWaiting
                 && !isRemoved()
-                && threshold(previousMembers)
-                        .isMetBy(members, calculate(false, 0).totalVotes());
+                && threshold(previousMembers).isMetBy(members, totalVotes());
     }
 
     /** Returns the test of a partition that has split off from the given members. */

@@ -43,7 +43,7 @@ public record QuorumPrediction(int quorum, int votes) {
         count.us.set(
                 VoteNode.FLAG_QDEVICE_CAST_VOTE,
                 deviceVotes && settings.device() != null && settings.device().canOperate());
-        final QuorumCalculator.Tally tally = count.calculate(true, 0);
+        final QuorumCalculator.Tally tally = count.calculate(QuorumCalculator.Mode.ALLOW_DECREASE, 0);
         return new QuorumPrediction(tally.quorum(), tally.totalVotes());
     }
 }

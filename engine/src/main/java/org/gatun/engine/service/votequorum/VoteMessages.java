@@ -33,6 +33,9 @@ final class VoteMessages {
     static final int RENAME_OLD = 16;
     static final int RENAME_NEW = 271;
 
+    private static final int OPERATION_UNREGISTER = 0;
+    private static final int OPERATION_REGISTER = 1;
+
     private final ServiceContext context;
     private final MessageWriter writer = new MessageWriter();
     private MessageKind kind = MessageKind.NEW_PACKET;
@@ -65,8 +68,16 @@ final class VoteMessages {
         return send(RECONFIGURE);
     }
 
-    boolean sendRegister(final boolean register, final String name) {
-        writer.begin(REGISTER_LENGTH).putInt(16, register ? 1 : 0).putText(REGISTER_NAME, NAME_CAPACITY, name);
+    boolean sendRegister(final String name) {
+        return sendRegistration(OPERATION_REGISTER, name);
+    }
+
+    boolean sendUnregister(final String name) {
+        return sendRegistration(OPERATION_UNREGISTER, name);
+    }
+
+    private boolean sendRegistration(final int operation, final String name) {
+        writer.begin(REGISTER_LENGTH).putInt(16, operation).putText(REGISTER_NAME, NAME_CAPACITY, name);
         return context.multicast(QDEVICE_REGISTER, writer);
     }
 

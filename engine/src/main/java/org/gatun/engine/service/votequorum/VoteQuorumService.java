@@ -16,6 +16,7 @@ import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.SyncService;
+import org.gatun.engine.service.votequorum.QuorumCalculator.Mode;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
@@ -131,7 +132,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                 "config.totemconfig_reload_in_progress",
                 ConfigMap.TRACK_CHANGES,
                 (key, event, now, before) -> onReload());
-        count.recalculate(false, false);
+        count.recalculate(Mode.NO_DECREASE);
         messages.sendNodeInfo(count.us);
     }
 
@@ -186,7 +187,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         final ConfigValue status = config.get("config.reload_status");
         count.successors = context.control().successors();
         if (count.successors.length > 0) {
-            count.recalculate(false, false);
+            count.recalculate(Mode.NO_DECREASE);
         } else if (status == null || status.equals(ConfigValue.ofI32(CsError.OK.code()))) {
             reread();
         }
@@ -280,7 +281,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         final List<NodeInfo> infos = collector.take();
         if (count.isOnlyPossibleQuorum(infos)) {
             infos.stream().filter(info -> !info.isOfDevice()).forEach(info -> applyVotes(info, Recount.LATER));
-            count.recalculate(false, false);
+            count.recalculate(Mode.NO_DECREASE);
         } else {
             infos.forEach(this::countOne);
         }
@@ -300,7 +301,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         final boolean senderIsAuthoritative = !count.quorate && sender != null && sender.is(VoteNode.FLAG_QUORATE);
         count.device.votes = senderIsAuthoritative ? votes : Math.max(before, votes);
         if (count.device.votes != before) {
-            count.recalculate(false, false);
+            count.recalculate(Mode.NO_DECREASE);
         }
     }
 
@@ -352,7 +353,8 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                 || node.flags != oldFlags
                 || node.state != oldState;
         if (hasChanged && recount == Recount.NOW) {
-            count.recalculate(isLeaving || isAuthoritative, isLeaving);
+            final Mode ifStaying = isAuthoritative ? Mode.ALLOW_DECREASE : Mode.NO_DECREASE;
+            count.recalculate(isLeaving ? Mode.BY_CURRENT_NODES : ifStaying);
         }
         if (count.settings.waitForAll() && !node.is(VoteNode.FLAG_WFA_STATUS) && node.is(VoteNode.FLAG_QUORATE)) {
             count.setWaitForAllStatus(false);
@@ -375,14 +377,14 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                 if (count.settings.expectedVotesTracking()) {
                     count.us.expectedVotes = Math.max(count.us.expectedVotes, count.trackingBarrier);
                 }
-                count.recalculate(true, false);
+                count.recalculate(Mode.ALLOW_DECREASE);
             }
             case VoteMessages.PARAM_VOTES -> {
                 final int id = message.getInt(16);
                 final VoteNode node = id == 0 ? count.device : count.find(id);
                 if (node != null) {
                     node.votes = value;
-                    count.recalculate(true, false);
+                    count.recalculate(Mode.ALLOW_DECREASE);
                 }
             }
             case VoteMessages.PARAM_CANCEL_WAIT_FOR_ALL -> {
@@ -391,7 +393,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                         LogMarkers.NOTICE,
                         "wait_for_all_status reset by user on node {}.",
                         Integer.toUnsignedString(from));
-                count.recalculate(false, false);
+                count.recalculate(Mode.NO_DECREASE);
             }
             default ->
                 LOGGER.warn(
@@ -452,7 +454,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
             trackers.sendNodelistToAll();
             processed = true;
         }
-        if (!registerSent && qdevice.isKnown() && !messages.sendRegister(true, qdevice.name())) {
+        if (!registerSent && qdevice.isKnown() && !messages.sendRegister(qdevice.name())) {
             return false;
         }
         registerSent = true;
@@ -467,7 +469,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     @Override
     public void syncActivate() {
         countCollected();
-        count.recalculate(false, false);
+        count.recalculate(Mode.NO_DECREASE);
         synchronising = false;
         onRecalculated();
         onQuorateChanged();
@@ -505,7 +507,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
 
     private void lastManStanding() {
         if (count.quorate) {
-            count.recalculate(true, true);
+            count.recalculate(Mode.BY_CURRENT_NODES);
         }
     }
 }

@@ -65,7 +65,7 @@ final class VoteRequestHandler {
 
     void setExpected(final ClientSession session, final MessageReader request) {
         final int votes = request.getInt(VoteQuorumMessages.ARGUMENT);
-        final QuorumCalculator.Tally tally = count.calculate(true, votes);
+        final QuorumCalculator.Tally tally = count.calculate(QuorumCalculator.Mode.ALLOW_DECREASE, votes);
         if (votes <= 0
                 || tally.quorum() < tally.totalVotes() / 2
                 || votes < tally.totalVotes()
@@ -89,7 +89,7 @@ final class VoteRequestHandler {
         }
         final int before = node.votes;
         node.votes = votes;
-        final QuorumCalculator.Tally tally = count.calculate(true, 0);
+        final QuorumCalculator.Tally tally = count.calculate(QuorumCalculator.Mode.ALLOW_DECREASE, 0);
         if (votes < 0 || tally.quorum() < tally.totalVotes() / 2 || tally.quorum() > tally.totalVotes()) {
             node.votes = before;
             reply(session, CsError.INVALID_PARAM);
