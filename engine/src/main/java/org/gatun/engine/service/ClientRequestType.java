@@ -31,4 +31,9 @@ public record ClientRequestType(
             final int minimumLength, final BiConsumer<ClientSession, MessageReader> handler) {
         return new ClientRequestType(handler, minimumLength, true, true);
     }
+
+    /** Returns this entry for a request that never gets a response. */
+    public ClientRequestType withoutResponse() {
+        return new ClientRequestType(handler, minimumLength, flowControlled, false);
+    }
 }

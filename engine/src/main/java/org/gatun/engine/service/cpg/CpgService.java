@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
-import org.gatun.engine.service.ClientRequestType;
 import org.gatun.engine.service.GroupRate;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
@@ -103,7 +102,7 @@ public final class CpgService extends Service {
         context.onRequests(
                 flowControlled(CpgMessages.JOIN_LENGTH, this::join),
                 flowControlled(CpgMessages.LEAVE_LENGTH, (session, request) -> leave(session)),
-                new ClientRequestType(this::multicast, CpgMessages.MULTICAST_DATA, true, false),
+                flowControlled(CpgMessages.MULTICAST_DATA, this::multicast).withoutResponse(),
                 unthrottled(CpgMessages.MEMBERSHIP_GET_LENGTH, this::membershipGet),
                 unthrottled(0, this::localGet),
                 unthrottled(CpgMessages.ITERATION_INITIALISE_LENGTH, iterations::initialise),
@@ -114,8 +113,8 @@ public final class CpgService extends Service {
                 flowControlled(CpgMessages.FREE_LENGTH, this::zeroCopyFree),
                 flowControlled(CpgMessages.EXECUTE_LENGTH, this::zeroCopyExecute),
                 flowControlled(CpgMessages.PARTIAL_DATA, this::partialMulticast),
-                new ClientRequestType(this::sendDatagram, CpgMessages.DATAGRAM_DATA, false, false),
-                new ClientRequestType(this::sendToMailbox, MailboxMessages.SEND_DATA, true, false));
+                unthrottled(CpgMessages.DATAGRAM_DATA, this::sendDatagram).withoutResponse(),
+                flowControlled(MailboxMessages.SEND_DATA, this::sendToMailbox).withoutResponse());
     }
 
     /** Returns the sampled latency from sending a local client's message to its delivery on this node. */
