@@ -13,6 +13,13 @@ import org.gatun.natives.linux.MemorySyscalls;
  * is contiguous. The segment must not be used after {@link #unmap}, which only one thread may call.
  */
 public final class MappedFile {
+    /** How often the file is mapped. */
+    public enum Mapping {
+        SINGLE,
+        /** Twice, back to back. */
+        DOUBLE
+    }
+
     private static final int MODE = 0600;
     private static final int FALLOCATE_ATTEMPTS = 5;
     private static final int SHARED = LinuxAbi.MAP_SHARED;
@@ -29,7 +36,8 @@ public final class MappedFile {
 
     /** Creates and maps a zero-filled, fully allocated file with mode 0600, owned by the given user and group. */
     public static MappedFile create(
-            final String path, final long size, final boolean twice, final int uid, final int gid) throws IpcException {
+            final String path, final long size, final Mapping mapping, final int uid, final int gid)
+            throws IpcException {
         final int fd = openFile(path, LinuxAbi.O_CREAT | LinuxAbi.O_EXCL | LinuxAbi.O_TRUNC);
         try {
             resize(path, fd, size);
@@ -40,7 +48,7 @@ public final class MappedFile {
                 check("fchown " + path, owned);
             }
             check("fchmod " + path, FileSyscalls.fchmod(fd, MODE));
-            return map(path, fd, size, twice);
+            return map(path, fd, size, mapping);
         } catch (final IpcException e) {
             FileSyscalls.unlink(path);
             throw e;
@@ -50,11 +58,11 @@ public final class MappedFile {
     }
 
     /** Opens and maps a file that the other side created. As in libqb, it is first resized to the expected size. */
-    public static MappedFile open(final String path, final long size, final boolean twice) throws IpcException {
+    public static MappedFile open(final String path, final long size, final Mapping mapping) throws IpcException {
         final int fd = openFile(path, 0);
         try {
             resize(path, fd, size);
-            return map(path, fd, size, twice);
+            return map(path, fd, size, mapping);
         } finally {
             FileSyscalls.close(fd);
         }
@@ -74,9 +82,9 @@ public final class MappedFile {
         check("posix_fallocate " + path, rc);
     }
 
-    private static MappedFile map(final String path, final int fd, final long size, final boolean twice)
+    private static MappedFile map(final String path, final int fd, final long size, final Mapping mapping)
             throws IpcException {
-        if (!twice) {
+        if (mapping == Mapping.SINGLE) {
             return new MappedFile(
                     path, check("mmap " + path, MemorySyscalls.mmap(0, size, READ_WRITE, SHARED, fd, 0)), size);
         }

@@ -5,6 +5,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.queue.MappedFile.Mapping;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.memory.SegmentView;
 
@@ -77,10 +78,11 @@ public final class SharedMemoryQueue {
             final String base, final int maxMessageSize, final int userBytes, final int uid, final int gid)
             throws IpcException {
         final MappedFile headerFile =
-                MappedFile.create(base + HEADER_SUFFIX, QueueLayout.HEADER_SIZE + userBytes, false, uid, gid);
+                MappedFile.create(base + HEADER_SUFFIX, QueueLayout.HEADER_SIZE + userBytes, Mapping.SINGLE, uid, gid);
         final MappedFile dataFile;
         try {
-            dataFile = MappedFile.create(base + DATA_SUFFIX, QueueLayout.dataSize(maxMessageSize), true, uid, gid);
+            dataFile = MappedFile.create(
+                    base + DATA_SUFFIX, QueueLayout.dataSize(maxMessageSize), Mapping.DOUBLE, uid, gid);
         } catch (final IpcException e) {
             headerFile.unlink();
             headerFile.unmap();
@@ -101,7 +103,7 @@ public final class SharedMemoryQueue {
             final String base, final int maxMessageSize, final int userBytes, final boolean writer)
             throws IpcException {
         final String headerPath = base + HEADER_SUFFIX;
-        final MappedFile headerFile = MappedFile.open(headerPath, QueueLayout.HEADER_SIZE + userBytes, false);
+        final MappedFile headerFile = MappedFile.open(headerPath, QueueLayout.HEADER_SIZE + userBytes, Mapping.SINGLE);
         final MappedFile dataFile;
         try {
             final MemorySegment header = headerFile.segment();
@@ -109,7 +111,7 @@ public final class SharedMemoryQueue {
             if (header.get(ValueLayout.JAVA_INT, QueueLayout.WORD_SIZE) != size / 4) {
                 throw new IpcException("size of the queue " + headerPath, -LinuxAbi.EBADMSG);
             }
-            dataFile = MappedFile.open(getPath(header, QueueLayout.DATA_PATH), size, true);
+            dataFile = MappedFile.open(getPath(header, QueueLayout.DATA_PATH), size, Mapping.DOUBLE);
         } catch (final IpcException e) {
             headerFile.unmap();
             throw e;

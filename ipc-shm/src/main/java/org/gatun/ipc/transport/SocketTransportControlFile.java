@@ -4,6 +4,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.queue.MappedFile;
+import org.gatun.ipc.queue.MappedFile.Mapping;
 
 /**
  * The shared control file of the socket transport.
@@ -29,11 +30,11 @@ public record SocketTransportControlFile(MappedFile file) {
 
     public static SocketTransportControlFile create(final String path, final int uid, final int gid)
             throws IpcException {
-        return new SocketTransportControlFile(MappedFile.create(path, SIZE, false, uid, gid));
+        return new SocketTransportControlFile(MappedFile.create(path, SIZE, Mapping.SINGLE, uid, gid));
     }
 
     public static SocketTransportControlFile open(final String path) throws IpcException {
-        return new SocketTransportControlFile(MappedFile.open(path, SIZE, false));
+        return new SocketTransportControlFile(MappedFile.open(path, SIZE, Mapping.SINGLE));
     }
 
     public void sent(final int channel) {

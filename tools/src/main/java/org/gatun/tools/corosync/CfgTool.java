@@ -3,6 +3,7 @@ package org.gatun.tools.corosync;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.gatun.client.Cfg;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.Cmap;
@@ -76,19 +77,18 @@ public final class CfgTool extends Tool {
         LinkStatus.read(endpoint()).printNodes(output(), isJson);
     }
 
-    private Cfg open(final boolean symbolicErrors) {
+    private Cfg open(final BiFunction<String, CsException, ToolFailure> failure) {
         try {
             return Cfg.open(endpoint(), (kind, error) -> {});
         } catch (final CsException e) {
-            final String message = "Could not initialize corosync configuration API error ";
-            throw symbolicErrors ? ToolFailure.withSymbol(message, e) : ToolFailure.withCode(message, e);
+            throw failure.apply("Could not initialize corosync configuration API error ", e);
         }
     }
 
     private void reload() {
         output().line("Reloading corosync.conf...");
         final CsError error;
-        try (Cfg cfg = open(true)) {
+        try (Cfg cfg = open(ToolFailure::withSymbol)) {
             error = cfg.reload();
         }
         if (error == CsError.OK) {
@@ -116,7 +116,7 @@ public final class CfgTool extends Tool {
     }
 
     private void reopen() {
-        try (Cfg cfg = open(true)) {
+        try (Cfg cfg = open(ToolFailure::withSymbol)) {
             final CsError error = cfg.reopenLogFiles();
             if (error != CsError.OK) {
                 throw new ToolFailure(error.code(), "Cannot reopen the log files: " + error.symbol());
@@ -126,7 +126,7 @@ public final class CfgTool extends Tool {
 
     private void kill() {
         output().line("Killing node " + ToolOutput.unsigned(nodeId));
-        try (Cfg cfg = open(false)) {
+        try (Cfg cfg = open(ToolFailure::withCode)) {
             final CsError error = cfg.killNode(nodeId, "Killed by corosync-cfgtool");
             if (error != CsError.OK) {
                 throw new ToolFailure("Could not kill node (error = " + error.symbol() + ")");
@@ -135,7 +135,7 @@ public final class CfgTool extends Tool {
     }
 
     private void addresses() {
-        try (Cfg cfg = open(false)) {
+        try (Cfg cfg = open(ToolFailure::withCode)) {
             final List<String> addresses = cfg.nodeAddresses(nodeId).stream()
                     .map(InetAddress::getHostAddress)
                     .toList();
@@ -146,7 +146,7 @@ public final class CfgTool extends Tool {
     }
 
     private void shutdown() {
-        try (Cfg cfg = open(false)) {
+        try (Cfg cfg = open(ToolFailure::withCode)) {
             output().line("Shutting down corosync");
             output().flush();
             final CfgShutdown kind = isForced ? CfgShutdown.REGARDLESS : CfgShutdown.REQUEST;
