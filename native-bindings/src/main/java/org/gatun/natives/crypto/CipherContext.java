@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
 import java.security.GeneralSecurityException;
+import org.gatun.natives.crypto.CryptoProvider.Direction;
 import org.gatun.natives.link.CFunction;
 import org.gatun.natives.memory.SegmentView;
 
@@ -36,15 +37,16 @@ class CipherContext implements CryptoProvider.BlockCipher {
      *
      * @throws GeneralSecurityException if OpenSSL lacks the cipher or is not allowed to use it
      */
-    CipherContext(final String name, final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+    CipherContext(final String name, final Direction direction, final MemorySegment key)
+            throws GeneralSecurityException {
         final MemorySegment cipher = Libcrypto.find(BY_NAME, name);
         owner = Libcrypto.own(name, NEW.call(), FREE);
         context = owner.address();
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment iv = scratch.allocate(EVP_MAX_IV_LENGTH);
             final MemorySegment copy = scratch.allocate(key.byteSize()).copyFrom(key);
-            final int rc =
-                    (int) INIT.call(context, cipher.address(), 0, copy.address(), iv.address(), encrypts ? 1 : 0);
+            final int rc = (int) INIT.call(
+                    context, cipher.address(), 0, copy.address(), iv.address(), direction == Direction.ENCRYPT ? 1 : 0);
             copy.fill((byte) 0);
             Libcrypto.check(name, rc == 1);
         }
@@ -52,9 +54,9 @@ class CipherContext implements CryptoProvider.BlockCipher {
     }
 
     /** Creates an AES-CBC context without padding. */
-    static CipherContext cbc(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+    static CipherContext cbc(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
         final String name = "AES-" + key.byteSize() * Byte.SIZE + "-CBC";
-        final CipherContext cipher = new CipherContext(name, encrypts, key);
+        final CipherContext cipher = new CipherContext(name, direction, key);
         Libcrypto.check(name, (int) SET_PADDING.call(cipher.context, 0) == 1);
         Reference.reachabilityFence(cipher);
         return cipher;

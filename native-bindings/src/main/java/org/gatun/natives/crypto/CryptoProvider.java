@@ -10,6 +10,12 @@ import org.gatun.natives.memory.SegmentView;
  * in bytes.
  */
 public interface CryptoProvider {
+    /** What a cipher does with its input. */
+    enum Direction {
+        ENCRYPT,
+        DECRYPT
+    }
+
     /** An object that holds key material. */
     interface Erasable {
         /** Overwrites the key material, which makes the object unusable. JCA providers cannot do this. */
@@ -79,7 +85,7 @@ public interface CryptoProvider {
      * @param key a key of 16, 24 or 32 bytes
      * @throws GeneralSecurityException if the provider does not support the cipher
      */
-    BlockCipher cipher(boolean encrypts, MemorySegment key) throws GeneralSecurityException;
+    BlockCipher cipher(Direction direction, MemorySegment key) throws GeneralSecurityException;
 
     /**
      * Creates an HMAC for a hash algorithm, named as in {@code totem.crypto_hash}.
@@ -94,7 +100,7 @@ public interface CryptoProvider {
      * @param key a heap or native segment of {@link Aead#KEY_LENGTH} bytes; the caller keeps ownership
      * @throws GeneralSecurityException if the provider does not support the cipher
      */
-    Aead aead(boolean encrypts, MemorySegment key) throws GeneralSecurityException;
+    Aead aead(Direction direction, MemorySegment key) throws GeneralSecurityException;
 
     /** Returns false if the host's crypto policy forbids using any other implementation beside this provider. */
     default boolean permitsOtherProviders() {

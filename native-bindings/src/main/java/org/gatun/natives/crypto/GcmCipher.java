@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
+import org.gatun.natives.crypto.CryptoProvider.Direction;
 import org.gatun.natives.link.CFunction;
 import org.gatun.natives.memory.SegmentView;
 
@@ -20,11 +21,11 @@ final class GcmCipher extends CipherContext implements CryptoProvider.Aead {
     private static final CFunction FINAL = Libcrypto.function("EVP_CipherFinal_ex");
     private static final CFunction CONTROL = Libcrypto.function("EVP_CIPHER_CTX_ctrl");
 
-    GcmCipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+    GcmCipher(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
         if (key.byteSize() != KEY_LENGTH) {
             throw new InvalidKeyException(NAME + ": invalid key length: " + key.byteSize());
         }
-        super(NAME, encrypts, key);
+        super(NAME, direction, key);
     }
 
     @Override

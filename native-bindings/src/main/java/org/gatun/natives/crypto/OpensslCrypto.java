@@ -24,8 +24,8 @@ public final class OpensslCrypto implements CryptoProvider {
     }
 
     @Override
-    public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
-        return CipherContext.cbc(encrypts, key);
+    public BlockCipher cipher(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
+        return CipherContext.cbc(direction, key);
     }
 
     /** Uses the fastest API that the host's crypto policy permits. */
@@ -39,7 +39,7 @@ public final class OpensslCrypto implements CryptoProvider {
     }
 
     @Override
-    public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
-        return new GcmCipher(encrypts, key);
+    public Aead aead(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
+        return new GcmCipher(direction, key);
     }
 }

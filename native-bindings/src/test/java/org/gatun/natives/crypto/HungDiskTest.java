@@ -43,7 +43,7 @@ class HungDiskTest {
                 if (what.equals("hash")) {
                     new OpensslCrypto().hash("sha256", MemorySegment.ofArray(new byte[KEY]));
                 } else {
-                    CipherContext.cbc(true, MemorySegment.ofArray(new byte[KEY]));
+                    CipherContext.cbc(CryptoProvider.Direction.ENCRYPT, MemorySegment.ofArray(new byte[KEY]));
                 }
             } catch (final GeneralSecurityException e) {
                 throw new AssertionError(e);

@@ -13,6 +13,7 @@ import org.bouncycastle.crypto.params.HKDFParameters;
 import org.bouncycastle.crypto.params.KeyParameter;
 import org.bouncycastle.math.ec.rfc7748.X25519;
 import org.bouncycastle.util.Arrays;
+import org.gatun.natives.crypto.CryptoProvider.Direction;
 
 /**
  * Uses Bouncy Castle's lightweight API, which needs no JCA provider. The library's internal copies of secrets cannot be
@@ -44,12 +45,13 @@ final class BouncyCastlePrimitives implements Primitives {
     }
 
     @Override
-    public byte[] gcm(final boolean encrypt, final byte[] key, final byte[] associatedData, final byte[] input)
+    public byte[] gcm(final Direction direction, final byte[] key, final byte[] associatedData, final byte[] input)
             throws GeneralSecurityException {
         final KeyParameter keyCopy = new KeyParameter(key);
         final GCMModeCipher cipher = GCMBlockCipher.newInstance(AESEngine.newInstance());
         cipher.init(
-                encrypt, new AEADParameters(keyCopy, TAG_LENGTH * Byte.SIZE, new byte[NONCE_LENGTH], associatedData));
+                direction == Direction.ENCRYPT,
+                new AEADParameters(keyCopy, TAG_LENGTH * Byte.SIZE, new byte[NONCE_LENGTH], associatedData));
         final byte[] output = new byte[cipher.getOutputSize(input.length)];
         try {
             cipher.doFinal(output, cipher.processBytes(input, 0, input.length, output, 0));

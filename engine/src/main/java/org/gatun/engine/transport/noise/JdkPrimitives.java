@@ -12,6 +12,7 @@ import javax.crypto.KeyAgreement;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.gatun.natives.crypto.CryptoProvider.Direction;
 
 /**
  * Uses the JDK's providers, for embedded engines without Bouncy Castle. The JCA's key objects hold copies of secrets,
@@ -47,11 +48,11 @@ final class JdkPrimitives implements Primitives {
     }
 
     @Override
-    public byte[] gcm(final boolean encrypt, final byte[] key, final byte[] associatedData, final byte[] input)
+    public byte[] gcm(final Direction direction, final byte[] key, final byte[] associatedData, final byte[] input)
             throws GeneralSecurityException {
         final Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(
-                encrypt ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE,
+                direction == Direction.ENCRYPT ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE,
                 new SecretKeySpec(key, "AES"),
                 new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, new byte[NONCE_LENGTH]));
         cipher.updateAAD(associatedData);

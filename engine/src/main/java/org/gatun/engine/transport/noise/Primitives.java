@@ -1,6 +1,7 @@
 package org.gatun.engine.transport.noise;
 
 import java.security.GeneralSecurityException;
+import org.gatun.natives.crypto.CryptoProvider.Direction;
 
 /** The keyed functions of the handshake. No method modifies or retains its arguments. Thread-safe. */
 interface Primitives {
@@ -33,5 +34,5 @@ interface Primitives {
      *
      * @throws GeneralSecurityException if authentication fails
      */
-    byte[] gcm(boolean encrypt, byte[] key, byte[] associatedData, byte[] input) throws GeneralSecurityException;
+    byte[] gcm(Direction direction, byte[] key, byte[] associatedData, byte[] input) throws GeneralSecurityException;
 }

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import org.gatun.natives.crypto.CryptoProvider.Direction;
 
 /**
  * The SymmetricState object of the Noise specification, section 5.2. There is no nonce counter, because NNpsk0 derives
@@ -50,13 +51,13 @@ final class SymmetricState {
     }
 
     byte[] encryptAndHash(final byte[] plaintext) throws GeneralSecurityException {
-        final byte[] ciphertext = primitives.gcm(true, key, hash, plaintext);
+        final byte[] ciphertext = primitives.gcm(Direction.ENCRYPT, key, hash, plaintext);
         mixHash(ciphertext);
         return ciphertext;
     }
 
     byte[] decryptAndHash(final byte[] ciphertext) throws GeneralSecurityException {
-        final byte[] plaintext = primitives.gcm(false, key, hash, ciphertext);
+        final byte[] plaintext = primitives.gcm(Direction.DECRYPT, key, hash, ciphertext);
         mixHash(ciphertext);
         return plaintext;
     }

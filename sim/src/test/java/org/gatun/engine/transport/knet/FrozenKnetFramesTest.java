@@ -254,8 +254,8 @@ final class FrozenKnetFramesTest {
         }
 
         @Override
-        public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
-            return jdk.cipher(encrypts, key);
+        public BlockCipher cipher(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
+            return jdk.cipher(direction, key);
         }
 
         @Override
@@ -264,9 +264,9 @@ final class FrozenKnetFramesTest {
         }
 
         @Override
-        public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+        public Aead aead(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
             sessionKeys.add(key.toArray(ValueLayout.JAVA_BYTE));
-            return jdk.aead(encrypts, key);
+            return jdk.aead(direction, key);
         }
     }
 }

@@ -652,8 +652,8 @@ final class SessionProtocolTest {
         }
 
         @Override
-        public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
-            return jdk.cipher(encrypts, key);
+        public BlockCipher cipher(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
+            return jdk.cipher(direction, key);
         }
 
         @Override
@@ -662,8 +662,8 @@ final class SessionProtocolTest {
         }
 
         @Override
-        public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
-            final Aead delegate = jdk.aead(encrypts, key);
+        public Aead aead(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
+            final Aead delegate = jdk.aead(direction, key);
             final Aead tracked = new Aead() {
                 @Override
                 public void seal(final SegmentView bytes, final long nonce, final long offset, final int length) {

@@ -10,6 +10,7 @@ import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.host.CryptoProviders;
 import org.gatun.natives.crypto.CryptoProvider;
 import org.gatun.natives.crypto.CryptoProvider.Aead;
+import org.gatun.natives.crypto.CryptoProvider.Direction;
 import org.gatun.natives.memory.SegmentView;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -61,8 +62,8 @@ public class FrameCryptoBenchmark {
         final CryptoProvider provider = CryptoProviders.of(library);
         final MemorySegment key = MemorySegment.ofArray(new byte[128]);
         crypto = new CbcHmacCipher(provider, "aes256", "sha256", key, new SecureRandom()::nextBytes);
-        encryption = provider.aead(true, key.asSlice(0, Aead.KEY_LENGTH));
-        decryption = provider.aead(false, key.asSlice(0, Aead.KEY_LENGTH));
+        encryption = provider.aead(Direction.ENCRYPT, key.asSlice(0, Aead.KEY_LENGTH));
+        decryption = provider.aead(Direction.DECRYPT, key.asSlice(0, Aead.KEY_LENGTH));
         sealedLength = cbcHmacSeal();
         gcmSeal();
         if (cbcHmacOpen() != bytes || !gcmOpen()) {

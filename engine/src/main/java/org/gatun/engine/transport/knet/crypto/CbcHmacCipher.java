@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.util.function.Consumer;
 import org.gatun.natives.crypto.CryptoProvider;
 import org.gatun.natives.crypto.CryptoProvider.BlockCipher;
+import org.gatun.natives.crypto.CryptoProvider.Direction;
 import org.gatun.natives.crypto.CryptoProvider.Mac;
 import org.gatun.natives.memory.SegmentView;
 
@@ -68,8 +69,8 @@ public final class CbcHmacCipher implements FrameCrypto {
             default -> null;
         };
         try {
-            encryption = cipherKey == null ? null : provider.cipher(true, cipherKey);
-            decryption = cipherKey == null ? null : provider.cipher(false, cipherKey);
+            encryption = cipherKey == null ? null : provider.cipher(Direction.ENCRYPT, cipherKey);
+            decryption = cipherKey == null ? null : provider.cipher(Direction.DECRYPT, cipherKey);
         } catch (final GeneralSecurityException e) {
             hmac.erase();
             throw new GeneralSecurityException("totem.crypto_cipher is " + cipherName + ": " + e.getMessage(), e);

@@ -37,10 +37,10 @@ public final class JcaCryptoProvider implements CryptoProvider {
     }
 
     @Override
-    public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+    public BlockCipher cipher(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
         final Cipher cipher = newCipher("AES/CBC/NoPadding");
         cipher.init(
-                encrypts ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE,
+                direction == Direction.ENCRYPT ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE,
                 new SecretKeySpec(key.toArray(ValueLayout.JAVA_BYTE), "AES"),
                 new IvParameterSpec(new byte[BLOCK]));
         final Scratch input = new Scratch();
@@ -80,7 +80,7 @@ public final class JcaCryptoProvider implements CryptoProvider {
     }
 
     @Override
-    public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+    public Aead aead(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
         if (key.byteSize() != Aead.KEY_LENGTH) {
             throw new GeneralSecurityException("AES-256-GCM: invalid key length: " + key.byteSize());
         }

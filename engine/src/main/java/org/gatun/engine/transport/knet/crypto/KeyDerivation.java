@@ -8,6 +8,7 @@ import java.util.Arrays;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.natives.crypto.CryptoProvider;
 import org.gatun.natives.crypto.CryptoProvider.Aead;
+import org.gatun.natives.crypto.CryptoProvider.Direction;
 import org.gatun.natives.memory.SegmentView;
 
 /**
@@ -31,7 +32,8 @@ public final class KeyDerivation {
     KeyDerivation(final CryptoProvider provider, final CryptoSettings settings) throws GeneralSecurityException {
         this.provider = provider;
         // Report a refusal now rather than at the first datagram.
-        provider.aead(true, MemorySegment.ofArray(new byte[Aead.KEY_LENGTH])).erase();
+        provider.aead(Direction.ENCRYPT, MemorySegment.ofArray(new byte[Aead.KEY_LENGTH]))
+                .erase();
         hmac = provider.hash("sha256", settings.key().bytes());
         algorithms = settings.cipher() + ' ' + settings.hash() + ' ';
     }
@@ -42,10 +44,10 @@ public final class KeyDerivation {
     }
 
     /** Returns the cipher for the traffic of a sender. The caller must erase it. */
-    Aead trafficCipher(final boolean encrypts, final MemorySegment senderSecret) {
+    Aead trafficCipher(final Direction direction, final MemorySegment senderSecret) {
         final byte[] key = expand("gatun traffic 1 ", senderSecret);
         try {
-            return provider.aead(encrypts, MemorySegment.ofArray(key));
+            return provider.aead(direction, MemorySegment.ofArray(key));
         } catch (final GeneralSecurityException e) {
             throw new IllegalStateException("the provider has accepted this cipher before", e);
         } finally {

@@ -8,6 +8,7 @@ import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.frame.SessionDatagram;
 import org.gatun.natives.crypto.CryptoProvider.Aead;
+import org.gatun.natives.crypto.CryptoProvider.Direction;
 
 /**
  * The key under which one node sends to all its session peers. It is random and exists only in memory, so no counter is
@@ -45,7 +46,8 @@ public abstract sealed class SessionKey {
         }
         final int slot = derivations[0] == null || derivations[0].isErased() ? 0 : 1;
         eraseCipher(slot);
-        ciphers[slot] = derivation.trafficCipher(this instanceof Outbound, secret.bytes());
+        ciphers[slot] = derivation.trafficCipher(
+                this instanceof Outbound ? Direction.ENCRYPT : Direction.DECRYPT, secret.bytes());
         derivations[slot] = derivation;
         return ciphers[slot];
     }

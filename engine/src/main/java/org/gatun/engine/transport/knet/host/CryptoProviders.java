@@ -78,8 +78,8 @@ public final class CryptoProviders {
         }
 
         @Override
-        public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
-            return selected().cipher(encrypts, key);
+        public BlockCipher cipher(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
+            return selected().cipher(direction, key);
         }
 
         @Override
@@ -88,8 +88,8 @@ public final class CryptoProviders {
         }
 
         @Override
-        public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
-            return selected().aead(encrypts, key);
+        public Aead aead(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
+            return selected().aead(direction, key);
         }
 
         @Override

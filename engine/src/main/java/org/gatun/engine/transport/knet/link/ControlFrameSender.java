@@ -45,13 +45,17 @@ public final class ControlFrameSender {
         sequence = lastSequence;
     }
 
-    /**
-     * Sends a ping.
-     *
-     * @param timed false for a ping that only announces the sequence number
-     * @return the timestamp that the pong will echo
-     */
-    long ping(final PeerLink link, final boolean timed, final long nowNs) {
+    /** Sends a ping, and returns the timestamp that the pong will echo. */
+    long ping(final PeerLink link, final long nowNs) {
+        return sendPing(link, true, nowNs);
+    }
+
+    /** Sends an untimed ping, which only announces the sequence number. */
+    void announceSequence(final PeerLink link, final long nowNs) {
+        sendPing(link, false, nowNs);
+    }
+
+    private long sendPing(final PeerLink link, final boolean timed, final long nowNs) {
         final long sentNs = link.health.ping(nowNs);
         // Sequence number 0 announces that this node has started, until the peer has replied.
         putPing(link, (byte) (timed ? 1 : 0), timed && !link.peer.knowsThisNode ? 0 : sequence, sentNs);

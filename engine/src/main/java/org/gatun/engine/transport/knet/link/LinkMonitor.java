@@ -53,7 +53,7 @@ public final class LinkMonitor {
     public void announceSequence() {
         final List<PeerLink> links = table.links();
         for (int i = 0; i < links.size(); i++) {
-            control.ping(links.get(i), false, nowNs);
+            control.announceSequence(links.get(i), nowNs);
         }
     }
 
@@ -153,7 +153,7 @@ public final class LinkMonitor {
                 control.challenge(link, nowNs);
             }
             quality.beforeHeartbeat(link, nowNs);
-            control.ping(link, true, nowNs);
+            control.ping(link, nowNs);
         }
         if (link.health.isUp()) {
             prober.doWork(link, nowNs);
@@ -257,7 +257,7 @@ public final class LinkMonitor {
     public void repeatDeferredPings(final KnetPeer peer, final long now) {
         for (final PeerLink link : peer.links) {
             if (link != null && link.health.takeDeferredPing()) {
-                control.ping(link, true, now);
+                control.ping(link, now);
             }
         }
     }

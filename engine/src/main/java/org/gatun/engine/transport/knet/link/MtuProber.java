@@ -64,7 +64,7 @@ public final class MtuProber {
             } else if (result == SendResult.BACK_PRESSURED) {
                 link.mtu.onBackPressure(link.health.intervalNs());
             } else {
-                link.mtu.onProbeSent(control.ping(link, true, nowNs));
+                link.mtu.onProbeSent(control.ping(link, nowNs));
             }
         }
         onProgress(link, before, wasBlocked);

@@ -289,7 +289,7 @@ public final class PathMigration {
             use(next, nowNs);
             table.selectLinks();
             // The last heartbeat may have been lost, and the next could be too late to keep the link up.
-            control.ping(link, true, nowNs);
+            control.ping(link, nowNs);
         }
         final boolean isUrgent = isCandidate || betterPath(1) != null;
         final boolean isComplete = !isPending() && configured.hasAnswered;

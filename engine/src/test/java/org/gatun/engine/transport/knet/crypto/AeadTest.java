@@ -22,6 +22,7 @@ import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.host.CryptoProviders;
 import org.gatun.natives.crypto.CryptoProvider;
 import org.gatun.natives.crypto.CryptoProvider.Aead;
+import org.gatun.natives.crypto.CryptoProvider.Direction;
 import org.gatun.natives.memory.SegmentView;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,10 +61,11 @@ class AeadTest {
         final int length = plaintext.length() / 2;
         for (final Crypto library : Crypto.values()) {
             final CryptoProvider provider = CryptoProviders.of(library);
-            final Aead sender = provider.aead(true, MemorySegment.ofArray(HEX.parseHex(key)));
+            final Aead sender = provider.aead(Direction.ENCRYPT, MemorySegment.ofArray(HEX.parseHex(key)));
             final Aead receiver;
             try (Arena arena = Arena.ofConfined()) {
-                receiver = provider.aead(false, arena.allocateFrom(ValueLayout.JAVA_BYTE, HEX.parseHex(key)));
+                receiver =
+                        provider.aead(Direction.DECRYPT, arena.allocateFrom(ValueLayout.JAVA_BYTE, HEX.parseHex(key)));
             }
             final SegmentView datagram =
                     NativeBytes.copyOf(HEX.parseHex(iv + "ffffffff" + plaintext + "00".repeat(Aead.TAG_LENGTH)));
@@ -142,7 +144,9 @@ class AeadTest {
     void shouldRefuseAShortKey(final Crypto library) throws GeneralSecurityException {
         final CryptoProvider provider = CryptoProviders.of(library);
 
-        assertThrows(GeneralSecurityException.class, () -> provider.aead(true, MemorySegment.ofArray(new byte[16])));
+        assertThrows(
+                GeneralSecurityException.class,
+                () -> provider.aead(Direction.ENCRYPT, MemorySegment.ofArray(new byte[16])));
     }
 
     @Test
@@ -195,6 +199,9 @@ class AeadTest {
     }
 
     private static Aead create(final Crypto library, final boolean encrypts) throws GeneralSecurityException {
-        return CryptoProviders.of(library).aead(encrypts, MemorySegment.ofArray(new byte[Aead.KEY_LENGTH]));
+        return CryptoProviders.of(library)
+                .aead(
+                        encrypts ? Direction.ENCRYPT : Direction.DECRYPT,
+                        MemorySegment.ofArray(new byte[Aead.KEY_LENGTH]));
     }
 }

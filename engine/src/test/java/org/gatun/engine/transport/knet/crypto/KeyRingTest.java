@@ -23,14 +23,14 @@ class KeyRingTest {
         private final CryptoProvider java = new JcaCryptoProvider(null);
 
         @Override
-        public Aead aead(final boolean encrypts, final MemorySegment key) {
+        public Aead aead(final Direction direction, final MemorySegment key) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+        public BlockCipher cipher(final Direction direction, final MemorySegment key) throws GeneralSecurityException {
             created++;
-            return java.cipher(encrypts, key);
+            return java.cipher(direction, key);
         }
 
         @Override
