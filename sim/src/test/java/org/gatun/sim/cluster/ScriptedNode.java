@@ -167,7 +167,9 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
 
     /** Returns the queue that gets this node's next message. */
     public SendQueue sendQueue() {
-        return ring.sender().queue(isSynchronising);
+        return isSynchronising
+                ? ring.sender().synchronisationQueue()
+                : ring.sender().ordinaryQueue();
     }
 
     /** Crashes the host, unless it is down already. */

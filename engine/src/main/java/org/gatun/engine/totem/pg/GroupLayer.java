@@ -184,9 +184,9 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
 
     @Override
     public void synchronisationComplete() {
-        final SendQueue ordinary = ring.sender().queue(false);
+        final SendQueue ordinary = ring.sender().ordinaryQueue();
         if (servicesRingId.equals(ring.ringId()) && !packer.isMessagePartlySent()) {
-            ordinary.takeAll(ring.sender().queue(true));
+            ordinary.takeAll(ring.sender().synchronisationQueue());
         } else {
             packer.flush();
         }
@@ -265,7 +265,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
             final int[] joined) {
         if (transitional) {
             packer.flush();
-            packer.queue = ring.sender().queue(true);
+            packer.queue = ring.sender().synchronisationQueue();
             // The end of the previous ring's synchronisation must not end this one.
             endsSynchronisation = false;
         } else {

@@ -47,7 +47,7 @@ final class MessagePacker {
      */
     MessagePacker(final McastSender sender, final int packetMax) {
         this.sender = sender;
-        this.queue = sender.queue(true);
+        this.queue = sender.synchronisationQueue();
         this.packetMax = packetMax;
         this.lengths = new int[packetMax / CAPACITY_PER_PIECE];
     }

@@ -75,7 +75,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
         both.add(OTHER);
         final MemorySegment join = Arena.ofAuto().allocate(JoinMessage.LENGTH_MAX);
         for (int i = 0; i < 3; i++) {
-            ring.onFrame(join, 0, JoinMessage.encode(new Frame(join), false, OTHER, 1, both, new NodeSet()), nowNs);
+            ring.onFrame(join, 0, JoinMessage.encode(new Frame(join), OTHER, 1, both, new NodeSet()), nowNs);
             work();
         }
         final CommitToken token = new CommitToken();
@@ -113,7 +113,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
         for (int i = 0; i < MESSAGES_PER_VISIT; i++) {
             final PooledFrame own = ring.sender().claim(1000);
             own.setLength(McastMessage.LENGTH + 1000);
-            ring.sender().queue(false).add(own, false);
+            ring.sender().ordinaryQueue().add(own, false);
             token.seq++;
             McastMessage.write(view.wrap(frame, 0, McastMessage.LENGTH), TotemHeader.NOT_ENCAPSULATED, OTHER, 0);
             McastMessage.stamp(view, token.seq, 0, token.ringRep, token.ringSeq);

@@ -80,7 +80,7 @@ final class SingleRingTest {
         final PooledFrame frame = ring.sender().claim(Integer.BYTES);
         frame.putInt(McastMessage.LENGTH, value);
         frame.setLength(McastMessage.LENGTH + Integer.BYTES);
-        ring.sender().queue(false).add(frame, false);
+        ring.sender().ordinaryQueue().add(frame, false);
     }
 
     @Test
@@ -89,7 +89,7 @@ final class SingleRingTest {
         final NodeSet other = new NodeSet();
         other.add(2);
         final byte[] join = new byte[JoinMessage.LENGTH_MAX];
-        receive(join, JoinMessage.encode(new Frame(MemorySegment.ofArray(join)), false, 2, 4, other, new NodeSet()));
+        receive(join, JoinMessage.encode(new Frame(MemorySegment.ofArray(join)), 2, 4, other, new NodeSet()));
         assertEquals(List.of(), host.destinations);
         ring.onInterfaceChange(true, nowNs);
         assertEquals(RingState.GATHER, ring.state());

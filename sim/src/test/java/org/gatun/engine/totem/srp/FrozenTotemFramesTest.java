@@ -272,7 +272,9 @@ final class FrozenTotemFramesTest {
     private static String join(final Frame frame, final Frame copy) {
         final JoinMessage join = new JoinMessage();
         assertTrue(join.decode(frame));
-        final int end = JoinMessage.encode(copy, join.leave, join.systemFrom, join.ringSeq, join.proc, join.failed);
+        final int end = join.leave
+                ? JoinMessage.encodeLeave(copy, join.systemFrom, join.ringSeq, join.proc, join.failed)
+                : JoinMessage.encode(copy, join.systemFrom, join.ringSeq, join.proc, join.failed);
         ExtensionEnvelope.appendCapabilities(copy, end, join.capabilities);
         return "nodes=%s failed=%s %s".formatted(join.proc, join.failed, capabilities(join.capabilities));
     }

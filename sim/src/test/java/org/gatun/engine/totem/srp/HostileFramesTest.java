@@ -271,7 +271,7 @@ final class HostileFramesTest {
         final MemorySegment s = MemorySegment.ofArray(new byte[JoinMessage.LENGTH_MAX]);
         return Arrays.copyOf(
                 (byte[]) s.heapBase().orElseThrow(),
-                JoinMessage.encode(new Frame(s), false, nodeId, ringSeq, set, new NodeSet()));
+                JoinMessage.encode(new Frame(s), nodeId, ringSeq, set, new NodeSet()));
     }
 
     /** Returns a captured frame with randomly corrupted fields, often carrying the node's current ring id. */

@@ -275,8 +275,7 @@ final class MembershipChangeTest {
         to.ring.onFrame(
                 join,
                 0,
-                JoinMessage.encode(
-                        new Frame(join), false, from, to.ring.ringId().sequence(), proc, failed),
+                JoinMessage.encode(new Frame(join), from, to.ring.ringId().sequence(), proc, failed),
                 to.nowNs());
     }
 

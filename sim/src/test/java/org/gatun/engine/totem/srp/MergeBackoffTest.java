@@ -53,7 +53,7 @@ final class MergeBackoffTest {
         IntStream.of(failedIds).forEach(failed::add);
         final byte[] bytes = new byte[JoinMessage.LENGTH_MAX];
         return Arrays.copyOf(
-                bytes, JoinMessage.encode(new Frame(MemorySegment.ofArray(bytes)), false, from, ringSeq, proc, failed));
+                bytes, JoinMessage.encode(new Frame(MemorySegment.ofArray(bytes)), from, ringSeq, proc, failed));
     }
 
     /**

@@ -204,9 +204,8 @@ final class StaleFrameTest {
         cluster.node(1).inject(stale.bytes());
         // With a current sequence number, node 2 reacts as C corosync does to the stale one.
         final byte[] current = new byte[JoinMessage.LENGTH_MAX];
-        final int length = JoinMessage.encode(
+        final int length = JoinMessage.encodeLeave(
                 new Frame(MemorySegment.ofArray(current)),
-                true,
                 3,
                 cluster.node(2).stored,
                 stale.join().proc,
@@ -268,7 +267,6 @@ final class StaleFrameTest {
         final byte[] current = new byte[JoinMessage.LENGTH_MAX];
         final int length = JoinMessage.encode(
                 new Frame(MemorySegment.ofArray(current)),
-                false,
                 2,
                 cluster.node(2).stored,
                 stale.join().proc,

@@ -226,7 +226,7 @@ public final class JoinHandler {
         if (ring.state() == RingState.GATHER && proposal.matches(join)) {
             membership.agree(join, nowNs);
         } else if (from != ring.myId) {
-            proposal.setAgreement(from, false);
+            proposal.removeAgreement(from);
         }
     }
 }

@@ -180,7 +180,7 @@ public final class Membership {
         ring.counters.membJoinTx++;
         ring.transport.discardPendingSends();
         final int length =
-                JoinMessage.encode(joinBytes, false, ring.myId, ring.seq(), proposal.procList(), proposal.failedList());
+                JoinMessage.encode(joinBytes, ring.myId, ring.seq(), proposal.procList(), proposal.failedList());
         ring.multicastControl(
                 joinBytes, ExtensionEnvelope.appendCapabilities(joinBytes, length, proposal.capabilities()));
     }
@@ -193,7 +193,7 @@ public final class Membership {
         ring.counters.membJoinTx++;
         final int length = ExtensionEnvelope.appendCapabilities(
                 joinBytes,
-                JoinMessage.encode(joinBytes, true, ring.myId, ring.seq(), others, proposal.failedList()),
+                JoinMessage.encodeLeave(joinBytes, ring.myId, ring.seq(), others, proposal.failedList()),
                 proposal.capabilities());
         ring.transport.discardPendingSends();
         ring.multicastToOthers(joinBytes, length);
@@ -498,7 +498,7 @@ public final class Membership {
     boolean agree(final JoinMessage join, final long nowNs) {
         check(proposal.matches(join), "only a join with the same lists counts as agreement");
         if (!join.leave) {
-            proposal.setAgreement(join.systemFrom, true);
+            proposal.addAgreement(join.systemFrom);
         }
         if (proposal.isAgreed(failedToReceive)) {
             if (failedToReceive) {

@@ -85,13 +85,14 @@ final class MembershipProposal {
         failedList.set(nodes);
     }
 
-    /** Records whether a node's last join had the same lists. */
-    void setAgreement(final int nodeId, final boolean agrees) {
-        if (agrees) {
-            consensus.add(nodeId);
-        } else {
-            consensus.remove(nodeId);
-        }
+    /** Records that a node's last join had the same lists. */
+    void addAgreement(final int nodeId) {
+        consensus.add(nodeId);
+    }
+
+    /** Records that a node's last join had other lists. */
+    void removeAgreement(final int nodeId) {
+        consensus.remove(nodeId);
     }
 
     boolean hasAgreed(final int nodeId) {

@@ -129,9 +129,14 @@ public final class McastSender {
         return capacity;
     }
 
-    /** Returns the queue that is sent during service synchronisation, or the one that is sent otherwise. */
-    public SendQueue queue(final boolean isSynchronisation) {
-        return isSynchronisation ? synchronisation : ordinary;
+    /** Returns the queue that is sent during service synchronisation. */
+    public SendQueue synchronisationQueue() {
+        return synchronisation;
+    }
+
+    /** Returns the queue that is sent outside service synchronisation. */
+    public SendQueue ordinaryQueue() {
+        return ordinary;
     }
 
     /**
@@ -208,7 +213,7 @@ public final class McastSender {
     }
 
     private SendQueue sendQueue() {
-        return queue(waitingTransAck);
+        return waitingTransAck ? synchronisationQueue() : ordinaryQueue();
     }
 
     public void synchronising() {

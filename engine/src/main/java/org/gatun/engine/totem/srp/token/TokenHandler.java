@@ -351,7 +351,7 @@ public final class TokenHandler implements OrfTokenSource {
     public void onPacingTimer(final long nowNs) {
         if (lastToken.state() == TokenState.PACING) {
             sender.beginBurst();
-            continueVisit(false, nowNs);
+            continueVisit(nowNs);
         }
     }
 
@@ -493,6 +493,11 @@ public final class TokenHandler implements OrfTokenSource {
         ring.transport.flush();
     }
 
+    /** Continues the visit because something waits for the rotation. */
+    private void continueVisit(final long nowNs) {
+        continueVisit(false, nowNs);
+    }
+
     /**
      * Continues the visit of a token that has waited here. No other member has seen this token yet, so to them it is
      * still the same visit, and the token timeout keeps running from its start.
@@ -563,7 +568,7 @@ public final class TokenHandler implements OrfTokenSource {
     /** Ends an expected token hold: by continuing the visit if the token is parked here, or with a hold cancel. */
     private void cancelHold(final long nowNs) {
         if (holdsParkedToken()) {
-            continueVisit(false, nowNs);
+            continueVisit(nowNs);
         } else if (mayBeHeld()) {
             lastToken.expectHold(false);
             sendHoldCancel();
@@ -654,7 +659,7 @@ public final class TokenHandler implements OrfTokenSource {
         // Under back pressure, a token that follows multicasts waits for its timer.
         final boolean blocked = state == TokenState.HELD && ring.transport.isBackPressured();
         if (holdsParkedToken()) {
-            continueVisit(false, nowNs);
+            continueVisit(nowNs);
             ring.timers.arm(RingTimers.TOKEN_RETRANSMIT, ring.parameters().tokenRetransmit(), nowNs);
             return;
         }

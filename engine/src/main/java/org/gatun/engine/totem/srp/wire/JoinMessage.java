@@ -68,15 +68,22 @@ public final class JoinMessage {
         return !leave && failed.contains(systemFrom);
     }
 
+    /** Encodes a join that announces that its sender leaves, by node id 0 in the header. Returns its length. */
+    public static int encodeLeave(
+            final Frame frame, final int nodeId, final long ringSeq, final NodeSet proc, final NodeSet failed) {
+        frame.putHeader(TotemHeader.JOIN, 0, 0);
+        return encodeBody(frame, nodeId, ringSeq, proc, failed);
+    }
+
     /** Encodes a message and returns its length. */
     public static int encode(
-            final Frame frame,
-            final boolean leave,
-            final int nodeId,
-            final long ringSeq,
-            final NodeSet proc,
-            final NodeSet failed) {
-        frame.putHeader(TotemHeader.JOIN, 0, leave ? 0 : nodeId);
+            final Frame frame, final int nodeId, final long ringSeq, final NodeSet proc, final NodeSet failed) {
+        frame.putHeader(TotemHeader.JOIN, 0, nodeId);
+        return encodeBody(frame, nodeId, ringSeq, proc, failed);
+    }
+
+    private static int encodeBody(
+            final Frame frame, final int nodeId, final long ringSeq, final NodeSet proc, final NodeSet failed) {
         frame.putInt(13, nodeId);
         frame.putInt(17, proc.size());
         frame.putInt(21, failed.size());

@@ -66,7 +66,9 @@ final class CodecTest {
             assertEncoded(
                     frame,
                     out,
-                    JoinMessage.encode(out, join.leave, join.systemFrom, join.ringSeq, join.proc, join.failed));
+                    join.leave
+                            ? JoinMessage.encodeLeave(out, join.systemFrom, join.ringSeq, join.proc, join.failed)
+                            : JoinMessage.encode(out, join.systemFrom, join.ringSeq, join.proc, join.failed));
         }
         assertTrue(leaves);
     }
