@@ -99,17 +99,23 @@ public final class MemoryCluster {
         return message;
     }
 
-    private void change(final Group group, final boolean isJoined, final CpgReason reason) {
-        if (isJoined) {
-            groups.add(group);
-        } else if (!groups.remove(group)) {
-            return;
+    private void addMember(final Group group, final CpgReason reason) {
+        groups.add(group);
+        announceChange(group, CpgMessages.CONFIGURATION_JOINED, reason);
+    }
+
+    private void removeMember(final Group group, final CpgReason reason) {
+        if (groups.remove(group)) {
+            announceChange(group, CpgMessages.CONFIGURATION_LEFT, reason);
         }
+    }
+
+    private void announceChange(final Group group, final long countOffset, final CpgReason reason) {
         final List<Group> members = members(group.name);
         final MemorySegment event =
                 message(CpgMessages.CONFIGURATION_EVENT, CpgMessages.configurationLength(members.size() + 1));
         Marshal.putInt(event, CpgMessages.CONFIGURATION_MEMBERS, members.size());
-        Marshal.putInt(event, isJoined ? CpgMessages.CONFIGURATION_JOINED : CpgMessages.CONFIGURATION_LEFT, 1);
+        Marshal.putInt(event, countOffset, 1);
         long at = CpgMessages.CONFIGURATION_RECORDS;
         for (final Group member : members) {
             CpgMessages.putRecord(event, at, member.engine.nodeId, PID, CpgMessages.REASON_UNDEFINED);
@@ -168,6 +174,14 @@ public final class MemoryCluster {
             return Session.start(this, () -> this, timeout, isPolledByCaller);
         }
 
+        public Gatun startSession(final Duration timeout) {
+            return startSession(timeout, false);
+        }
+
+        public Gatun startPolledSession(final Duration timeout) {
+            return startSession(timeout, true);
+        }
+
         /** Makes new connections behave like those of C corosync, which has no datagrams and no end-of-ring marker. */
         public void actAsCorosync(final boolean enabled) {
             isCorosync = enabled;
@@ -190,7 +204,7 @@ public final class MemoryCluster {
                 groups.stream()
                         .filter(group -> group.engine == this)
                         .toList()
-                        .forEach(group -> change(group, false, CpgReason.NODE_DOWN));
+                        .forEach(group -> removeMember(group, CpgReason.NODE_DOWN));
                 opened.forEach(FakeConnection::lose);
                 opened.clear();
                 values.clear();
@@ -253,6 +267,14 @@ public final class MemoryCluster {
                 countedRing = ring;
                 opened.forEach(FakeConnection::votesCounted);
             }
+        }
+
+        void gainQuorum() {
+            quorate(true);
+        }
+
+        void loseQuorum() {
+            quorate(false);
         }
 
         /** Marks the further messages of this ring as without quorum. */
@@ -561,7 +583,7 @@ public final class MemoryCluster {
                             Marshal.getCpgName(request, CpgMessages.REQUEST_GROUP), StandardCharsets.UTF_8)));
                 }
                 case CpgMessages.LEAVE -> {
-                    change(this, false, CpgReason.LEAVE);
+                    removeMember(this, CpgReason.LEAVE);
                     respond(CsError.OK);
                 }
                 case CpgMessages.MULTICAST -> multicast(request);
@@ -617,10 +639,10 @@ public final class MemoryCluster {
             }
             name = group;
             if (engine.isRestarted) {
-                change(this, true, CpgReason.NODE_UP);
+                addMember(this, CpgReason.NODE_UP);
                 MemoryCluster.this.ringChanged();
             } else {
-                change(this, true, CpgReason.JOIN);
+                addMember(this, CpgReason.JOIN);
                 ringChanged();
             }
             return CsError.OK;
@@ -658,7 +680,7 @@ public final class MemoryCluster {
 
         @Override
         void disconnected() {
-            change(this, false, CpgReason.PROCESS_DOWN);
+            removeMember(this, CpgReason.PROCESS_DOWN);
         }
     }
 

@@ -115,7 +115,7 @@ class SessionConnectionTest extends SessionTestBase {
     @Test
     void shouldReportCauseOfConnectFailure() {
         engine1.stop();
-        assertEquals(CsError.LIBRARY, error(() -> engine1.startSession(Duration.ofMillis(50), false)));
+        assertEquals(CsError.LIBRARY, error(() -> engine1.startSession(Duration.ofMillis(50))));
         assertTrue(engine1.isPollerClosed());
         cluster.failWith(CsError.ACCESS);
         assertEquals(CsError.ACCESS, error(() -> threaded(engine2)));

@@ -85,7 +85,7 @@ class SessionDatagramTest extends SessionTestBase {
             engine1.endRing();
             group.send("transitional");
             gatun2.join("g", two);
-            engine1.quorate(false);
+            engine1.loseQuorum();
             pollAll(gatun1);
             assertEquals(List.of("1: regular", "end"), one.take());
             engine1.form();

@@ -30,10 +30,10 @@ class SessionQuorumTest extends SessionTestBase {
         final List<QuorumState> recorded = new ArrayList<>();
         try (Gatun gatun = polled(engine1)) {
             final Watch watch = gatun.quorum().watch(recorded::add);
-            engine1.quorate(false);
+            engine1.loseQuorum();
             assertFalse(gatun.quorum().await(Duration.ofMillis(20)));
             assertTrue(gatun.quorum().await(state -> state.nodeIds().equals(List.of(1)), WAIT_TIMEOUT));
-            engine1.quorate(true);
+            engine1.gainQuorum();
             gatun.quorum().await();
             pollAll(gatun);
             engine1.stop();
@@ -54,7 +54,7 @@ class SessionQuorumTest extends SessionTestBase {
         for (final boolean isPolled : List.of(true, false)) {
             try (Gatun gatun = engine1.startSession(WAIT_TIMEOUT, isPolled)) {
                 assertTrue(gatun.quorum().await(Duration.ZERO));
-                engine1.quorate(false);
+                engine1.loseQuorum();
                 assertFalse(gatun.quorum().await(Duration.ZERO));
                 engine1.stop();
                 final long startNs = System.nanoTime();
@@ -63,7 +63,7 @@ class SessionQuorumTest extends SessionTestBase {
                         System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(900),
                         "await(ZERO) must not wait for an engine");
                 engine1.start();
-                engine1.quorate(true);
+                engine1.gainQuorum();
             }
         }
     }
@@ -72,7 +72,7 @@ class SessionQuorumTest extends SessionTestBase {
     @Test
     void shouldAwaitQuorumAlsoWithoutAnEngine() {
         final Duration moment = Duration.ofMillis(50);
-        try (Gatun gatun = engine1.startSession(moment, true)) {
+        try (Gatun gatun = engine1.startPolledSession(moment)) {
             engine1.stop();
             assertFalse(gatun.quorum().await(moment.multipliedBy(2)));
             startLater(moment.multipliedBy(2));
@@ -100,11 +100,11 @@ class SessionQuorumTest extends SessionTestBase {
             final Group group = joinBoth(gatun1, recorded, gatun2);
             engine1.startSync();
             engine2.stop();
-            later(Duration.ofMillis(50), () -> engine1.quorate(false));
+            later(Duration.ofMillis(50), () -> engine1.loseQuorum());
             pollAll(gatun1);
             assertEquals(List.of("[1] +[] -[2]"), recorded.take());
             assertEquals(List.of(true, true, false), recorded.quorum());
-            engine1.quorate(true);
+            engine1.gainQuorum();
             pollAll(gatun1);
             assertEquals(List.of("[1] quorate"), recorded.take());
             assertTrue(group.view().isQuorate());
@@ -149,17 +149,17 @@ class SessionQuorumTest extends SessionTestBase {
             gatun3.join("g", new RecordingListener());
             engine1.startSync();
             engine2.stop();
-            engine1.quorate(false);
+            engine1.loseQuorum();
             // The next ring forms before the votes are counted.
             engine1.startSync();
             engine3.stop();
             engine3.start();
             pollAll(gatun3);
-            engine1.quorate(false);
+            engine1.loseQuorum();
             engine1.startSync();
             engine2.start();
             pollAll(gatun2);
-            engine1.quorate(true);
+            engine1.gainQuorum();
             engine3.stop();
             pollAll(gatun1);
             assertEquals(
@@ -193,7 +193,7 @@ class SessionQuorumTest extends SessionTestBase {
             pollAll(gatun1);
             assertTrue(System.nanoTime() - beganNs < TimeUnit.SECONDS.toNanos(recorded.size() - 1));
             recorded.forEach(one -> assertFalse(one.views.getLast().isQuorate()));
-            engine1.quorate(true);
+            engine1.gainQuorum();
             pollAll(gatun1);
             recorded.forEach(one -> assertEquals(List.of("[1] +[] -[2]", "[1] quorate"), one.take()));
             // The next ring's quorum state is awaited again.
@@ -202,7 +202,7 @@ class SessionQuorumTest extends SessionTestBase {
             engine2.start();
             pollAll(gatun2);
             engine1.form();
-            later(Duration.ofMillis(50), () -> engine1.quorate(true));
+            later(Duration.ofMillis(50), () -> engine1.gainQuorum());
             pollAll(gatun1);
             recorded.forEach(one -> assertEquals(List.of("[1, 2] +[2] -[]"), one.take()));
         }
@@ -218,7 +218,7 @@ class SessionQuorumTest extends SessionTestBase {
             engine1.startSync();
             engine1.form();
             group.send("a");
-            later(Duration.ofMillis(50), () -> engine1.quorate(false));
+            later(Duration.ofMillis(50), () -> engine1.loseQuorum());
             pollAll(gatun);
             assertEquals(List.of("[1] not quorate", "1: a"), recorded.take());
         }
@@ -249,7 +249,7 @@ class SessionQuorumTest extends SessionTestBase {
             group.send("b");
             engine1.startSync();
             engine1.form();
-            engine1.quorate(false);
+            engine1.loseQuorum();
             group.send("c");
             pollAll(gatun);
             assertEquals(List.of(true, true, false), quorateFlags);
@@ -269,7 +269,7 @@ class SessionQuorumTest extends SessionTestBase {
             final Group other = gatun.join(
                     "other", (from, message) -> quorateFlags.add(group.view().isQuorate()));
             engine1.form();
-            engine1.quorate(false);
+            engine1.loseQuorum();
             other.send("b");
             assertTrue(group.view().isQuorate());
             gatun.poll(WAIT_TIMEOUT);
@@ -290,7 +290,7 @@ class SessionQuorumTest extends SessionTestBase {
             gatun2.join("g", new RecordingListener());
             pollAll(gatun1);
             recorded.take();
-            engine1.quorate(false);
+            engine1.loseQuorum();
             group.send("a");
             gatun1.poll(WAIT_TIMEOUT);
             assertEquals(List.of("1: a", "[1, 2] not quorate"), recorded.take());
@@ -299,7 +299,7 @@ class SessionQuorumTest extends SessionTestBase {
             }
             engine1.startSync();
             engine2.stop();
-            engine1.quorate(true);
+            engine1.gainQuorum();
             pollAll(gatun1);
             recorded.all.removeIf("1: a"::equals);
             assertEquals(List.of("[1] +[] -[2]"), recorded.take(), "a late quorum state is still reported in the view");
@@ -352,7 +352,7 @@ class SessionQuorumTest extends SessionTestBase {
         try (Gatun gatun = polled(engine1)) {
             engine1.startSync();
             engine1.form();
-            later(Duration.ofMillis(50), () -> engine1.quorate(false));
+            later(Duration.ofMillis(50), () -> engine1.loseQuorum());
             assertFalse(gatun.quorum().state().isQuorate());
         }
     }

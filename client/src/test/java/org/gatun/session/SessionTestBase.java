@@ -76,11 +76,11 @@ abstract class SessionTestBase {
     }
 
     static Gatun polled(final MemoryCluster.Engine engine) {
-        return engine.startSession(WAIT_TIMEOUT, true);
+        return engine.startPolledSession(WAIT_TIMEOUT);
     }
 
     static Gatun threaded(final MemoryCluster.Engine engine) {
-        return engine.startSession(WAIT_TIMEOUT, false);
+        return engine.startSession(WAIT_TIMEOUT);
     }
 
     /** Dispatches all pending events. */

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DurableReplicaTest {
     private final MemoryCluster cluster = new MemoryCluster();
     private final List<Gatun> sessions = IntStream.rangeClosed(1, 3)
-            .mapToObj(node -> cluster.engine(node).startSession(Duration.ofSeconds(10), false))
+            .mapToObj(node -> cluster.engine(node).startSession(Duration.ofSeconds(10)))
             .toList();
 
     @TempDir

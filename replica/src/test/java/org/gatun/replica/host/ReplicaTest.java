@@ -65,9 +65,8 @@ class ReplicaTest {
     private final MemoryCluster cluster = new MemoryCluster();
     private final List<MemoryCluster.Engine> engines =
             IntStream.rangeClosed(1, 3).mapToObj(cluster::engine).toList();
-    private final List<Gatun> sessions = engines.stream()
-            .map(engine -> engine.startSession(WAIT_TIMEOUT, false))
-            .toList();
+    private final List<Gatun> sessions =
+            engines.stream().map(engine -> engine.startSession(WAIT_TIMEOUT)).toList();
 
     @AfterEach
     void close() {
@@ -479,7 +478,7 @@ class ReplicaTest {
 
     @Test
     void shouldCompleteCommandsWhenCallerDoesNotPoll() {
-        final Gatun polled = cluster.engine(4).startSession(WAIT_TIMEOUT, true);
+        final Gatun polled = cluster.engine(4).startPolledSession(WAIT_TIMEOUT);
         final TextMachine text = new TextMachine();
         final Replica replica = alone(polled, "alone", text);
         final CompletableFuture<String> result = replica.submitAsync("a");
@@ -673,7 +672,7 @@ class ReplicaTest {
 
     private Gatun session(final int node) {
         final MemoryCluster.Engine engine = cluster.engine(node);
-        return engine.startSession(WAIT_TIMEOUT, false);
+        return engine.startSession(WAIT_TIMEOUT);
     }
 
     @Test

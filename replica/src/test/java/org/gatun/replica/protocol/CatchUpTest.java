@@ -43,7 +43,7 @@ class CatchUpTest extends ScriptedGroupTest {
     @Test
     void shouldReadEntriesFromTheDiskThatAreNoLongerOnTheHeap() {
         maxBacklogBytes = 2000;
-        start(3, true);
+        startDurable(3);
         tick(2);
         separate(3);
         commit(1, 5);
@@ -57,7 +57,7 @@ class CatchUpTest extends ScriptedGroupTest {
 
     @Test
     void shouldReplaceEntriesThatWereNeverCommitted() {
-        start(3, true);
+        startDurable(3);
         group.process(1).submit(RecordingStateMachine.bytes(100));
         group.runAlone(group.process(1));
         group.kill(1);
@@ -73,7 +73,7 @@ class CatchUpTest extends ScriptedGroupTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 3, 10})
     void shouldSendASnapshotOnlyToTheReplicaThatNeedsIt(final int faultOneIn) {
-        start(3, false);
+        startInMemory(3);
         commit(1, BEYOND_LOG);
         group.running().forEach(process -> process.machine.padding = 400_000);
         group.setDatagramFaults(faultOneIn);
@@ -92,7 +92,7 @@ class CatchUpTest extends ScriptedGroupTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldUseAnotherSourceIfTheStateMachineOfTheLeaderHangsOrFails(final boolean fails) {
-        start(3, false);
+        startInMemory(3);
         commit(1, BEYOND_LOG);
         group.process(1).setHung(APPLIER, !fails);
         group.process(1).machine.setSnapshotFails(fails);
@@ -105,7 +105,7 @@ class CatchUpTest extends ScriptedGroupTest {
     /** Only node 1 has the last command, and it hangs after its promise. */
     @Test
     void shouldElectAgainIfTheOnlySourceHangs() {
-        start(3, false);
+        startInMemory(3);
         group.process(1).submit(RecordingStateMachine.bytes(100));
         group.runAlone(group.process(1));
         group.partitionAtOnce(partitions());
@@ -119,23 +119,23 @@ class CatchUpTest extends ScriptedGroupTest {
 
     @Test
     void shouldElectAgainIfTheDiskOfTheOnlySourceHangs() {
-        start(3, true);
+        startDurable(3);
         final Process source = group.process(1);
         source.submit(RecordingStateMachine.bytes(100));
         group.runAlone(source);
         group.partitionAtOnce(partitions());
-        source.setHung(TRANSFER, true);
+        source.hang(TRANSFER);
         group.hang(group.process(3));
         stepAll();
         assertEquals(1, leader(2));
-        source.setHung(STORAGE, true);
+        source.hang(STORAGE);
         group.resume();
         ticksToCommit(2);
     }
 
     @Test
     void shouldKeepOneSnapshotAndRefuseItIfItIsDamaged() {
-        start(3, true);
+        startDurable(3);
         commit(1, 2 * BEYOND_LOG);
         final SimulatedDisk disk = group.process(1).disk;
         assertEquals(1, disk.snapshotCount());

@@ -30,7 +30,7 @@ final class LogClockTest extends ScriptedGroupTest {
     @Test
     void shouldStayBelowTheLimitIfTheWallClocksAreFarAhead() {
         wallClockUs = 2 * LogClock.INDEX_LIMIT;
-        start(3, true);
+        startDurable(3);
         restart(1, 2, 3);
         commit(1, 3);
         assertTrue(group.process(1).core.context.log.length() < LogClock.INDEX_LIMIT);

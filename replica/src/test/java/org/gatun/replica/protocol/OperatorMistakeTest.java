@@ -21,14 +21,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Gives replicas wrong directories, releases and commands. No committed command may be lost without an error. */
 class OperatorMistakeTest extends ScriptedGroupTest {
     /** Restarts a node with another disk, and returns the former one. */
-    private SimulatedDisk swap(final int node, final SimulatedDisk disk, final boolean isReplacement) {
+    private SimulatedDisk swap(final int node, final SimulatedDisk disk) {
         group.kill(node);
         final SimulatedDisk former = group.replaceDisk(node, disk);
-        if (isReplacement) {
-            group.startReplacement(node);
-        } else {
-            group.start(node);
-        }
+        group.start(node);
+        return former;
+    }
+
+    /** Like {@link #swap}, but starts the node as a replacement. */
+    private SimulatedDisk swapAsReplacement(final int node, final SimulatedDisk disk) {
+        group.kill(node);
+        final SimulatedDisk former = group.replaceDisk(node, disk);
+        group.startReplacement(node);
         return former;
     }
 
@@ -45,16 +49,16 @@ class OperatorMistakeTest extends ScriptedGroupTest {
     void shouldRefuseTheDirectoryOfAnotherCluster(final int foreignVoters) {
         seed = 100;
         wallClockUs = 1_000_000_000;
-        start(foreignVoters, true);
+        startDurable(foreignVoters);
         commit(1, 20);
         tick(2);
         final SimulatedDisk foreign = group.process(1).disk;
         seed = 0;
         wallClockUs = 0;
         lastCommand = 0;
-        start(3, true);
+        startDurable(3);
         group.kill(3);
-        swap(1, foreign, true);
+        swapAsReplacement(1, foreign);
         separate();
         tick(100);
         assertEquals(Phase.NO_QUORUM, group.process(1).status().phase());
@@ -71,7 +75,7 @@ class OperatorMistakeTest extends ScriptedGroupTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 4})
     void shouldNotLetHalfOfTheVotersReplaceTheDirectoriesOfTheOthers(final int voters) {
-        start(voters, true);
+        startDurable(voters);
         IntStream.rangeClosed(voters / 2 + 1, voters).forEach(group::kill);
         IntStream.rangeClosed(voters / 2 + 1, voters).forEach(node -> {
             group.replaceDisk(node, new SimulatedDisk());
@@ -91,9 +95,9 @@ class OperatorMistakeTest extends ScriptedGroupTest {
 
     @Test
     void shouldRefuseEmptyDirectoriesInsteadOfReportingALoss() {
-        start(3, true);
-        swap(2, new SimulatedDisk(), false);
-        swap(3, new SimulatedDisk(), false);
+        startDurable(3);
+        swap(2, new SimulatedDisk());
+        swap(3, new SimulatedDisk());
         separate();
         assertRefused(2, Refusal.MISSING);
         assertRefused(3, Refusal.MISSING);
@@ -102,11 +106,11 @@ class OperatorMistakeTest extends ScriptedGroupTest {
 
     @Test
     void shouldNotCountANewDirectoryUntilTheOthersHaveRecordedIt() {
-        start(3, true);
+        startDurable(3);
         separate(3);
         ticksToCommit(1);
         group.kill(1);
-        swap(2, new SimulatedDisk(), true);
+        swapAsReplacement(2, new SimulatedDisk());
         separate();
         final SubmittedCommand submitted = submit(3);
         tick(100);
@@ -118,8 +122,8 @@ class OperatorMistakeTest extends ScriptedGroupTest {
 
     @Test
     void shouldCountANewDirectoryAfterACrashOnceItsReplicaWasReady() {
-        start(3, true);
-        swap(3, new SimulatedDisk(), true);
+        startDurable(3);
+        swapAsReplacement(3, new SimulatedDisk());
         separate();
         final SubmittedCommand ready = group.process(3).submit(null);
         stepAll();
@@ -131,14 +135,14 @@ class OperatorMistakeTest extends ScriptedGroupTest {
 
     @Test
     void shouldRefuseAFormerDirectoryThatComesBack() {
-        start(3, true);
-        final SimulatedDisk former = swap(2, new SimulatedDisk(), true);
+        startDurable(3);
+        final SimulatedDisk former = swapAsReplacement(2, new SimulatedDisk());
         separate();
         ticksToCommit(2);
         separate(3);
         commit(1, 10);
         group.kill(1);
-        swap(2, former, false);
+        swap(2, former);
         separate();
         assertRefused(2, Refusal.OUTDATED);
         restart(1);
@@ -149,8 +153,8 @@ class OperatorMistakeTest extends ScriptedGroupTest {
     /** Node 3 promises, but its disk hangs before it stores the replacement. */
     @Test
     void shouldNotCommitWithANewDirectoryWhileTheFormerCouldBeInAMajority() {
-        start(3, true);
-        swap(2, new SimulatedDisk(), true);
+        startDurable(3);
+        swapAsReplacement(2, new SimulatedDisk());
         separate();
         group.afterDelivery(process -> process.setHung(
                 Worker.STORAGE,
@@ -166,12 +170,12 @@ class OperatorMistakeTest extends ScriptedGroupTest {
 
     @Test
     void shouldRefuseADirectoryThatWasRestoredFromABackup() {
-        start(3, true);
+        startDurable(3);
         final SimulatedDisk backup = group.process(2).disk.copy();
         commit(1, 3);
         tick(3);
         group.kill(1);
-        swap(2, backup, true);
+        swapAsReplacement(2, backup);
         restart(3);
         assertRefused(2, Refusal.OUTDATED);
     }
@@ -180,14 +184,14 @@ class OperatorMistakeTest extends ScriptedGroupTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 100})
     void shouldKeepCommandsThatAMajorityWithAnOutdatedDirectoryLacks(final int laterCommands) {
-        start(3, true);
+        startDurable(3);
         tick(3);
         final SimulatedDisk backup = group.process(2).disk.copy();
         separate(3);
         commit(1, 3);
         tick(3);
         group.kill(1);
-        swap(2, backup, false);
+        swap(2, backup);
         separate();
         commit(3, laterCommands);
         tick(3);
@@ -203,7 +207,7 @@ class OperatorMistakeTest extends ScriptedGroupTest {
 
     @Test
     void shouldRefuseASecondReplicaOnANode() {
-        start(3, false);
+        startInMemory(3);
         group.startSecond(1, 11);
         separate();
         assertRefused(11, Refusal.DUPLICATE);
@@ -212,7 +216,7 @@ class OperatorMistakeTest extends ScriptedGroupTest {
 
     @Test
     void shouldContinueAndReportADifferenceUntilAllReleasesAreTheSame() {
-        start(3, true);
+        startDurable(3);
         group.process(1).submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
         tick(3);
         group.running().forEach(process -> assertEquals(List.of(), process.linesWith("WARNING")));
@@ -231,7 +235,7 @@ class OperatorMistakeTest extends ScriptedGroupTest {
 
     @Test
     void shouldKeepReportingAnIndexThatOnlyOneReplicaHasSkipped() {
-        start(3, true);
+        startDurable(3);
         final Process one = group.process(1);
         // The skipped command changes nothing, so that later results are the same.
         one.submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));

@@ -88,6 +88,10 @@ class ReplicaCoreTest {
         pending.add(call);
     }
 
+    private void callWrite(final SimulatedGroup.Process process) {
+        call(process, false);
+    }
+
     private boolean step(final SimulatedGroup group) {
         now++;
         final boolean isStep = group.step();
@@ -143,7 +147,7 @@ class ReplicaCoreTest {
                     final SimulatedGroup.Process last =
                             group.running().get(random.nextInt(group.running().size()));
                     for (int j = random.nextInt(10); j > 0; j--) {
-                        call(last, false);
+                        callWrite(last);
                     }
                     group.runAlone(last);
                 }
@@ -179,7 +183,7 @@ class ReplicaCoreTest {
             }
         }
         group.partition(partitions(random, late, 1));
-        group.running().forEach(process -> call(process, false));
+        group.running().forEach(process -> callWrite(process));
         settle(group);
         verify(seed, group);
     }
@@ -258,12 +262,12 @@ class ReplicaCoreTest {
             // The first replica accepts commands that the others never receive.
             final List<SimulatedGroup.Process> all = group.running();
             for (int i = 0; i < 5; i++) {
-                call(all.get(0), false);
+                callWrite(all.get(0));
             }
             group.runAlone(all.get(0));
             group.partitionAtOnce(Map.of(1, 0, 2, 1, 3, 1));
             settle(group);
-            call(all.get(1), false);
+            callWrite(all.get(1));
             settle(group);
             assertFalse(calls.getLast().isPending());
             assertTrue(calls.getFirst().isPending());
@@ -286,7 +290,7 @@ class ReplicaCoreTest {
     }
 
     private Call callOn(final SimulatedGroup group, final int node) {
-        call(group.running().get(node - 1), false);
+        callWrite(group.running().get(node - 1));
         settle(group);
         return calls.getLast();
     }
@@ -295,9 +299,9 @@ class ReplicaCoreTest {
     void shouldContinueAfterRejectedCommand() {
         final SimulatedGroup group = threeNodes();
         final SimulatedGroup.Process process = group.running().getFirst();
-        call(process, false);
+        callWrite(process);
         final SubmittedCommand rejected = process.submit(new byte[SimulatedGroup.TOO_LONG]);
-        call(process, false);
+        callWrite(process);
         settle(group);
         assertNotNull(rejected.failure);
         assertFalse(callOn(group, 1).isPending());

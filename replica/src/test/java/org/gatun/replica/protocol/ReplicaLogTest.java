@@ -15,7 +15,7 @@ final class ReplicaLogTest extends ScriptedGroupTest {
 
     @Test
     void shouldLogEachElectionTransferAndRecoveryOnce() {
-        start(3, false);
+        startInMemory(3);
         assertThirdLogs("INFO epoch 1 creates the state on node 1: index=.* voters=.1, 2, 3.", "INFO received .*");
         separate(3);
         assertThirdLogs("WARNING unavailable: .* no replica is reachable on nodes .1, 2.");

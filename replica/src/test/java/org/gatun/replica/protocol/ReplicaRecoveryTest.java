@@ -192,8 +192,8 @@ class ReplicaRecoveryTest {
 
     private void injectLocalFault(final Process process) {
         switch (random.nextInt(10)) {
-            case 0 -> process.setHung(Worker.APPLIER, true);
-            case 1 -> process.setHung(Worker.values()[random.nextInt(Worker.values().length)], true);
+            case 0 -> process.hang(Worker.APPLIER);
+            case 1 -> process.hang(Worker.values()[random.nextInt(Worker.values().length)]);
             case 2 -> process.submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
             case 3 -> {
                 if (isDurable) {

@@ -31,10 +31,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplicaStallTest extends ScriptedGroupTest {
     @Test
     void shouldNotWaitForTheStateMachineOrTheDiskOfTheLeader() {
-        start(3, true);
+        startDurable(3);
         final Process leader = group.process(leader(1));
-        leader.setHung(APPLIER, true);
-        leader.setHung(STORAGE, true);
+        leader.hang(APPLIER);
+        leader.hang(STORAGE);
         assertEquals(0, ticksToCommit(leader.member.nodeId() % 3 + 1));
     }
 
@@ -53,8 +53,8 @@ class ReplicaStallTest extends ScriptedGroupTest {
         assertTrue(
                 slow.core.context.applier.backlogCommands() < 30, "lag=" + slow.core.context.applier.backlogCommands());
         assertEquals(Phase.CATCHING_UP, slow.core.report().status().phase());
-        slow.setHung(APPLIER, false);
-        slow.setHung(STORAGE, false);
+        slow.resume(APPLIER);
+        slow.resume(STORAGE);
         ticksToCommit(slow.member.nodeId());
         assertEquals(lastCommand, slow.machine.log().size());
     }
@@ -62,13 +62,13 @@ class ReplicaStallTest extends ScriptedGroupTest {
     @Test
     void shouldContinueAfterAllReplicasHaveWithdrawnForTheirDisks() {
         maxBacklogBytes = 1500;
-        start(3, true);
+        startDurable(3);
         tick(3);
-        group.running().forEach(process -> process.setHung(STORAGE, true));
+        group.running().forEach(process -> process.hang(STORAGE));
         IntStream.range(0, 12).forEach(_ -> submit(1));
         tick(1);
         assertEquals(Phase.CATCHING_UP, group.process(1).status().phase());
-        group.running().forEach(process -> process.setHung(STORAGE, false));
+        group.running().forEach(process -> process.resume(STORAGE));
         ticksToCommit(1);
         assertComplete(1);
     }
@@ -76,39 +76,39 @@ class ReplicaStallTest extends ScriptedGroupTest {
     /** Each write takes half of the stall bound, which is longer than an election waits for a promise. */
     @Test
     void shouldRecordANewDirectoryOnASlowDisk() {
-        start(3, true);
+        startDurable(3);
         group.kill(3);
         group.replaceDisk(3, new SimulatedDisk());
         group.startReplacement(3);
         final Process slow = group.process(3);
-        group.afterDelivery(_ -> slow.setHung(STORAGE, true));
+        group.afterDelivery(_ -> slow.hang(STORAGE));
         separate();
         for (int i = 0; i < 100; i++) {
             tick(ReplicaContext.TICKS_PER_STALL_BOUND / 2);
-            slow.setHung(STORAGE, false);
+            slow.resume(STORAGE);
         }
         assertEquals(Phase.READY, slow.status().phase(), "elections=" + slow.core.context.promised());
     }
 
     @Test
     void shouldNotAcknowledgeBeforeAMajorityHasSynced() {
-        start(3, true);
+        startDurable(3);
         assertEquals(1, leader(1));
-        group.process(1).setHung(STORAGE, true);
-        group.process(2).setHung(STORAGE, true);
+        group.process(1).hang(STORAGE);
+        group.process(2).hang(STORAGE);
         final SubmittedCommand submitted = submit(3);
         assertNull(submitted.response);
         assertTrue(group.process(3).core.report().describeDelay().contains("votes of nodes [1, 2]"));
-        group.process(2).setHung(STORAGE, false);
+        group.process(2).resume(STORAGE);
         stepAll();
         assertNotNull(submitted.response);
     }
 
     @Test
     void shouldNotElectBeforeAMajorityHasSyncedItsPromises() {
-        start(3, true);
-        group.process(1).setHung(STORAGE, true);
-        group.process(2).setHung(STORAGE, true);
+        startDurable(3);
+        group.process(1).hang(STORAGE);
+        group.process(2).hang(STORAGE);
         separate();
         stepAll();
         assertTrue(group.process(3).core.report().status().leader().isEmpty());
@@ -116,7 +116,7 @@ class ReplicaStallTest extends ScriptedGroupTest {
 
     @Test
     void shouldNotJoinAnEpochAfterPromisingALaterOne() {
-        start(3, true);
+        startDurable(3);
         group.kill(1);
         group.kill(2);
         for (int i = 0; i < 3; i++) {
@@ -134,14 +134,14 @@ class ReplicaStallTest extends ScriptedGroupTest {
 
     @Test
     void shouldNotReplaceAReceivedSnapshotWithAnOlderOneOfItsOwn() {
-        start(3, true);
-        group.process(3).setHung(APPLIER, true);
+        startDurable(3);
+        group.process(3).hang(APPLIER);
         commit(1, 20);
         separate(3);
         commit(1, 60);
         separate();
         stepAll();
-        group.process(3).setHung(APPLIER, false);
+        group.process(3).resume(APPLIER);
         stepAll();
         group.kill(3);
         group.start(3);
@@ -152,7 +152,7 @@ class ReplicaStallTest extends ScriptedGroupTest {
 
     @Test
     void shouldRefuseALogWithAHole() {
-        start(3, true);
+        startDurable(3);
         ticksToCommit(1);
         tick(1);
         final SimulatedDisk disk = group.process(1).disk;
@@ -163,7 +163,7 @@ class ReplicaStallTest extends ScriptedGroupTest {
 
     @Test
     void shouldPackTheCommandsThatWaitForAMessageInFlight() {
-        start(3, false);
+        startInMemory(3);
         final List<SubmittedCommand> burst = IntStream.range(0, 100)
                 .mapToObj(i -> group.process(2).submit(RecordingStateMachine.bytes(++lastCommand)))
                 .toList();
@@ -178,12 +178,12 @@ class ReplicaStallTest extends ScriptedGroupTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldRecoverOnlyOnceWhileTheStateMachineIsSlow(final boolean fromSnapshot) throws IOException {
-        start(3, false);
+        startInMemory(3);
         restart(2, 3);
         tick(MAX_TICKS);
         final Process survivor = group.process(1);
         assertEquals(Phase.STATE_LOST, survivor.core.report().status().phase());
-        survivor.setHung(APPLIER, true);
+        survivor.hang(APPLIER);
         survivor.recover(fromSnapshot ? SimulatedGroup.emptySnapshot() : null);
         stepAll();
         final long stateId = survivor.core.report().status().stateId();
@@ -195,7 +195,7 @@ class ReplicaStallTest extends ScriptedGroupTest {
 
     @Test
     void shouldKeepTheDiskSmall() {
-        start(3, true);
+        startDurable(3);
         for (int i = 0; i < 500; i++) {
             ticksToCommit(1);
         }
@@ -206,7 +206,7 @@ class ReplicaStallTest extends ScriptedGroupTest {
 
     @Test
     void shouldNameTheNodeThatAChangeOfVotersWaitsFor() {
-        start(3, false);
+        startInMemory(3);
         final String cause = group.process(1).core.report().describeDelay(VoterSet.of(Set.of(1, 2, 9)));
         assertEquals("no replica has the state on nodes [9]", cause);
         assertFalse(group.process(1).core.report().describeDelay().contains("ready"));
@@ -257,7 +257,7 @@ class ReplicaStallTest extends ScriptedGroupTest {
 
     @Test
     void shouldRepairLostVotesAtTheNextTick() {
-        start(3, true);
+        startDurable(3);
         group.setDatagramFaults(1);
         assertEquals(1, ticksToCommit(2));
         assertEquals(List.of(1L, 2L), group.process(3).machine.log());
@@ -265,7 +265,7 @@ class ReplicaStallTest extends ScriptedGroupTest {
 
     @Test
     void shouldWriteNothingForARead() {
-        start(3, true);
+        startDurable(3);
         tick(3);
         final List<Integer> writes =
                 group.running().stream().map(one -> one.disk.commits()).toList();
@@ -279,7 +279,7 @@ class ReplicaStallTest extends ScriptedGroupTest {
     /** Node 1 has not yet learnt that the others have left its epoch. */
     @Test
     void shouldNotAnswerAReadWithoutAMajority() {
-        start(3, false);
+        startInMemory(3);
         final SubmittedCommand read = group.process(1).submit(null);
         final SubmittedCommand local = group.process(1).core.readLocally(new SubmittedCommand(null, () -> "stale"));
         group.runAlone(group.process(1));
@@ -290,7 +290,7 @@ class ReplicaStallTest extends ScriptedGroupTest {
     /** The votes for the command arrive after the read has begun, and say nothing about that time. */
     @Test
     void shouldNotAnswerAReadWithAnEarlierCommit() {
-        start(3, false);
+        startInMemory(3);
         final SubmittedCommand command = group.process(1).submit(RecordingStateMachine.bytes(2));
         group.runAlone(group.process(1));
         group.runAlone(group.process(2));
@@ -302,34 +302,34 @@ class ReplicaStallTest extends ScriptedGroupTest {
 
     @Test
     void shouldAnswerALocalReadWhileTheStateIsLost() {
-        start(3, false);
+        startInMemory(3);
         final Process survivor = group.process(1);
-        survivor.setHung(APPLIER, true);
+        survivor.hang(APPLIER);
         final SubmittedCommand read = survivor.core.readLocally(new SubmittedCommand(null, survivor.machine::log));
         restart(2, 3);
         assertNotNull(submit(1).failure);
-        survivor.setHung(APPLIER, false);
+        survivor.resume(APPLIER);
         stepAll();
         assertEquals(List.of(1L), read.queryResult);
     }
 
     @Test
     void shouldVoteWhileASnapshotIsBeingStored() {
-        start(3, true);
+        startDurable(3);
         separate(3);
-        group.running().forEach(process -> process.setHung(SNAPSHOT, true));
+        group.running().forEach(process -> process.hang(SNAPSHOT));
         IntStream.range(0, 100).forEach(i -> assertEquals(0, ticksToCommit(1)));
         assertEquals(1, group.process(2).machine.snapshots);
     }
 
     @Test
     void shouldContinueAfterACopyOfAnOversizedCommandIsRefusedLate() {
-        start(3, false);
-        group.process(1).setHung(APPLIER, true);
+        startInMemory(3);
+        group.process(1).hang(APPLIER);
         final SubmittedCommand tooLong = group.process(1).submit(new byte[SimulatedGroup.TOO_LONG]);
         stepAll();
         group.process(1).core.submissions.refuse(tooLong.number, tooLong.failure);
-        group.process(1).setHung(APPLIER, false);
+        group.process(1).resume(APPLIER);
         ticksToCommit(1);
         assertEquals(CsError.TOO_BIG, tooLong.failure.error());
     }

@@ -35,6 +35,14 @@ abstract class ScriptedGroupTest {
         assertEquals(0, ticksToCommit(1));
     }
 
+    final void startDurable(final int nodes) {
+        start(nodes, true);
+    }
+
+    final void startInMemory(final int nodes) {
+        start(nodes, false);
+    }
+
     static Map<Integer, Integer> partitions(final Integer... separated) {
         return IntStream.rangeClosed(1, 20)
                 .boxed()

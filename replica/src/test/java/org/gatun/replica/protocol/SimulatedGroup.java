@@ -126,11 +126,19 @@ final class SimulatedGroup {
             return lines.stream().filter(line -> line.contains(text)).toList();
         }
 
+        void hang(final Worker worker) {
+            hungWorkers.add(worker);
+        }
+
+        void resume(final Worker worker) {
+            hungWorkers.remove(worker);
+        }
+
         void setHung(final Worker worker, final boolean isHung) {
             if (isHung) {
-                hungWorkers.add(worker);
+                hang(worker);
             } else {
-                hungWorkers.remove(worker);
+                resume(worker);
             }
         }
 
