@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Test;
 
 final class AdaptiveSpinTest {
+    private static final boolean HIT = true;
+    private static final boolean MISS = false;
+
     private final AdaptiveSpin spin = new AdaptiveSpin();
 
     private int spins(final int waits, final boolean hit) {
@@ -20,9 +23,9 @@ final class AdaptiveSpinTest {
 
     @Test
     void shouldSpinOnlyWhileThatFindsEvents() {
-        assertEquals(100, spins(100, true));
-        assertEquals(20, spins(10_000, false), 1);
-        spins(1024, true);
-        assertEquals(100, spins(100, true));
+        assertEquals(100, spins(100, HIT));
+        assertEquals(20, spins(10_000, MISS), 1);
+        spins(1024, HIT);
+        assertEquals(100, spins(100, HIT));
     }
 }

@@ -106,6 +106,14 @@ class JournalRecorderTest {
         }
     }
 
+    private void passWithToken(final long ms) {
+        pass(ms, true);
+    }
+
+    private void passWithoutToken(final long ms) {
+        pass(ms, false);
+    }
+
     private static int[] without(final int[] nodes, final int[] others) {
         return Arrays.stream(nodes)
                 .filter(id -> Arrays.stream(others).noneMatch(other -> other == id))
@@ -151,12 +159,12 @@ class JournalRecorderTest {
 
     @Test
     void shouldMeasureOneChangeFromLastTokenToSynchronisationAcrossClockStep() {
-        pass(3000, false);
+        passWithoutToken(3000);
         recorder.onGather(GatherReason.TOKEN_LOST_IN_OPERATIONAL);
         stepMs = 60_000;
-        pass(3600, false);
+        passWithoutToken(3600);
         install(1, 2);
-        pass(400, true);
+        passWithToken(400);
         form(1);
         assertEquals(
                 "formed; at 68000; step 60000; ring 1.3; before 1.1; members 1; missing 3 2; stopped 7000; token 3000;"
@@ -169,10 +177,10 @@ class JournalRecorderTest {
 
     @Test
     void shouldNotCountIdleTokenBeforeExitNotice() {
-        pass(500, false);
+        passWithoutToken(500);
         recorder.onMemberExited(3);
         recorder.onGather(GatherReason.JOIN_IN_OPERATIONAL);
-        pass(20, false);
+        passWithoutToken(20);
         form(1, 2);
         assertTrue(recorder.text().contains("exited 3; stopped 20;"), recorder::text);
     }
@@ -180,11 +188,11 @@ class JournalRecorderTest {
     @Test
     void shouldRecordStallsWithoutBlamingAnOldPause() {
         nowMs += 2400;
-        pass(100, true);
-        pass(10_000, true);
-        pass(2000, false);
+        passWithToken(100);
+        passWithToken(10_000);
+        passWithoutToken(2000);
         assertEquals(2000, journal().entries().getLast().number(STOPPED));
-        pass(100, true);
+        passWithToken(100);
         assertEquals(
                 "[stall; at 3500; ring 1.1; stopped 2500; pause 1500, stall; at 15600; ring 1.1; stopped 2100]",
                 entries(Kind.STALL).toString());
@@ -194,7 +202,7 @@ class JournalRecorderTest {
 
     private void lag(final long ms, final int member) {
         for (long left = ms; left > 0; left -= 100) {
-            pass(100, false);
+            passWithoutToken(100);
             stalls.onToken(nowNs(), member);
         }
     }
@@ -203,10 +211,10 @@ class JournalRecorderTest {
     void shouldRecordStallWhileTokenRotatesAndBlameMemberOnlyThen() {
         lag(3000, 2);
         assertTrue(recorder.text().endsWith("stopped 3000; lagging 2"), recorder::text);
-        pass(100, true);
-        pass(2000, false);
+        passWithToken(100);
+        passWithoutToken(2000);
         lag(100, 2);
-        pass(100, true);
+        passWithToken(100);
         assertEquals(
                 "[stall; at 4100; ring 1.1; stopped 3100; lagging 2, stall; at 6300; ring 1.1; stopped 2200]",
                 entries(Kind.STALL).toString());
@@ -219,9 +227,9 @@ class JournalRecorderTest {
     void shouldNotTakeHoldBeforeReloadForStall() {
         final TotemParameters reloaded = parameters;
         parameters = new TotemParametersBuilder(2).with("token", 30_000).build(1);
-        pass(5000, false);
+        passWithoutToken(5000);
         parameters = reloaded;
-        pass(1, true);
+        passWithToken(1);
         assertEquals(List.of(), entries(Kind.STALL));
     }
 
@@ -229,7 +237,7 @@ class JournalRecorderTest {
     void shouldRecordEachChangeOfTheDeviceVoteOnce() {
         form(1);
         count(2, Device.VOTING);
-        pass(1000, true);
+        passWithToken(1000);
         count(1, Device.ABSTAINING);
         count(1, Device.ABSTAINING);
         assertEquals(
@@ -241,7 +249,7 @@ class JournalRecorderTest {
     @Test
     void shouldRecordOnlyRecentReasonOfPeerAndKeepItFromForgingEntries() {
         recorder.expectExit(2, "old");
-        pass(60_000, true);
+        passWithToken(60_000);
         recorder.expectExit(3, "a | crash; at 1\n");
         form(1);
         assertEquals(
@@ -254,10 +262,10 @@ class JournalRecorderTest {
         persist();
         drain();
         Files.delete(directory.resolve("journal_1"));
-        pass(60_000, true);
+        passWithToken(60_000);
         drain();
         assertFalse(Files.exists(directory.resolve("journal_1")));
-        pass(7000, false);
+        passWithoutToken(7000);
         drain();
         start();
         persist();
@@ -275,7 +283,7 @@ class JournalRecorderTest {
         start();
         persist();
         while (!recorder.text().endsWith("the disk does not respond")) {
-            pass(1, true);
+            passWithToken(1);
         }
         recorder.onExit("transport error", 1);
         form(1);
@@ -303,13 +311,13 @@ class JournalRecorderTest {
         final Path path = Files.createSymbolicLink(directory.resolve("journal_1"), other);
         persist();
         drain();
-        pass(5000, true);
+        passWithToken(5000);
         drain();
         assertEquals(2, log.takeIds("journal-not-saved").size(), "one warning each for reading and writing");
         assertTrue(journal().entries().getLast().has(TEXT));
         assertEquals("data", Files.readString(other));
         Files.delete(path);
-        pass(5000, true);
+        passWithToken(5000);
         assertEquals(List.of(Kind.DAMAGE, Kind.START, Kind.FORMED, Kind.SAVED), savedKinds());
         assertFalse(journal().entries().getLast().has(TEXT));
     }

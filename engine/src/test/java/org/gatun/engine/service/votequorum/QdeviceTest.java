@@ -40,6 +40,9 @@ final class QdeviceTest {
             "device.sync_timeout",
             u32(3000));
 
+    private static final boolean CAST_VOTE = true;
+    private static final boolean NO_VOTE = false;
+
     private InMemoryQuorumCluster ring;
     private RingId ringId;
 
@@ -92,10 +95,10 @@ final class QdeviceTest {
         return message;
     }
 
-    private CsError masterWins(final int node, final String name, final boolean allow) {
+    private CsError allowMasterWins(final int node, final String name) {
         final MemorySegment message =
                 named(VoteQuorumMessages.QDEVICE_MASTER_WINS, VoteQuorumMessages.MASTER_WINS_LENGTH, name);
-        Marshal.putInt(message, VoteQuorumMessages.MASTER_WINS_ALLOW, allow ? 1 : 0);
+        Marshal.putInt(message, VoteQuorumMessages.MASTER_WINS_ALLOW, 1);
         return InMemoryQuorumCluster.error(ring.send(node, message));
     }
 
@@ -111,7 +114,7 @@ final class QdeviceTest {
     void shouldLeaveOnlyAnEvenSplitToTheDevice() {
         startCluster(4, ONE_VOTE);
         register(1, "net");
-        poll(1, "net", true, ringId);
+        poll(1, "net", CAST_VOTE, ringId);
         final QuorumRule rule = ring.node(1).ring().quorumRule();
         assertTrue(rule.hasDevice());
         assertEquals(QuorumRule.Outcome.LOST, rule.apply(new int[] {1}));
@@ -125,10 +128,10 @@ final class QdeviceTest {
         ring.expect("yes 3 3 2 2", 1, 2);
         assertEquals(CsError.OK, register(1, "disk"));
         assertEquals("disk", knownName(2));
-        assertEquals(CsError.OK, poll(1, "disk", true, ringId));
+        assertEquals(CsError.OK, poll(1, "disk", CAST_VOTE, ringId));
         assertEquals(REGISTERED | ALIVE | CASTS, deviceFlags(1));
         ring.expect("yes 3 3 3 2", 1).expect("yes 3 3 2 2", 2);
-        assertEquals(CsError.OK, poll(1, "disk", false, ringId));
+        assertEquals(CsError.OK, poll(1, "disk", NO_VOTE, ringId));
         ring.expect("yes 3 3 2 2", 1, 2);
     }
 
@@ -138,9 +141,9 @@ final class QdeviceTest {
         startCluster(2, ONE_VOTE);
         register(1, "disk");
         formRing(1);
-        poll(1, "disk", false, ringId);
-        ring.node(1).request(VoteQuorumService.ID, ring.client(1), pollRequest("disk", true, ringId));
-        ring.node(1).request(VoteQuorumService.ID, ring.client(1), pollRequest("disk", false, ringId));
+        poll(1, "disk", NO_VOTE, ringId);
+        ring.node(1).request(VoteQuorumService.ID, ring.client(1), pollRequest("disk", CAST_VOTE, ringId));
+        ring.node(1).request(VoteQuorumService.ID, ring.client(1), pollRequest("disk", NO_VOTE, ringId));
         try (LogCapture log = new LogCapture("QUORUM")) {
             ring.wire().run();
             assertEquals(List.of(), log.take());
@@ -160,7 +163,7 @@ final class QdeviceTest {
     void shouldPropagateDeviceStateToOtherNodes() {
         startCluster(2, ONE_VOTE);
         register(1, "disk");
-        poll(1, "disk", true, ringId);
+        poll(1, "disk", CAST_VOTE, ringId);
         final MemorySegment seen = ring.call(2, VoteQuorumMessages.GET_INFO, 1, 0);
         assertEquals(REGISTERED | ALIVE | CASTS, Marshal.getInt(seen, VoteQuorumMessages.INFO_FLAGS) & DEVICE_FLAGS);
         assertEquals(3, Marshal.getInt(seen, VoteQuorumMessages.INFO_TOTAL));
@@ -172,19 +175,19 @@ final class QdeviceTest {
         startCluster(2, ONE_VOTE);
         assertEquals(CsError.NOT_EXIST, unregister(1, "disk"));
         assertEquals(CsError.NOT_EXIST, update(1, "disk", "other"));
-        assertEquals(CsError.NOT_EXIST, poll(1, "disk", true, ringId));
-        assertEquals(CsError.NOT_EXIST, masterWins(1, "disk", true));
+        assertEquals(CsError.NOT_EXIST, poll(1, "disk", CAST_VOTE, ringId));
+        assertEquals(CsError.NOT_EXIST, allowMasterWins(1, "disk"));
         assertEquals(CsError.OK, register(1, "disk"));
         assertEquals(CsError.OK, register(1, "disk"));
         assertEquals(CsError.EXIST, register(1, "other"));
         assertEquals(CsError.EXIST, register(2, "other"));
         assertEquals(CsError.INVALID_PARAM, unregister(1, "other"));
         assertEquals(CsError.INVALID_PARAM, update(1, "other", "disk"));
-        assertEquals(CsError.INVALID_PARAM, poll(1, "other", true, ringId));
-        assertEquals(CsError.INVALID_PARAM, masterWins(1, "other", true));
+        assertEquals(CsError.INVALID_PARAM, poll(1, "other", CAST_VOTE, ringId));
+        assertEquals(CsError.INVALID_PARAM, allowMasterWins(1, "other"));
         assertEquals(
                 CsError.MESSAGE_ERROR,
-                poll(1, "disk", true, new RingId(ringId.representative(), ringId.sequence() - 4)));
+                poll(1, "disk", CAST_VOTE, new RingId(ringId.representative(), ringId.sequence() - 4)));
         assertEquals(REGISTERED, deviceFlags(1));
     }
 
@@ -207,10 +210,10 @@ final class QdeviceTest {
     void shouldLoseTheVoteWhenTheDeviceNoLongerPolls() {
         startCluster(2, ONE_VOTE);
         register(1, "disk");
-        poll(1, "disk", true, ringId);
+        poll(1, "disk", CAST_VOTE, ringId);
         ring.advance(999);
         assertEquals(REGISTERED | ALIVE | CASTS, deviceFlags(1));
-        poll(1, "disk", true, ringId);
+        poll(1, "disk", CAST_VOTE, ringId);
         ring.advance(999);
         assertEquals(REGISTERED | ALIVE | CASTS, deviceFlags(1));
         ring.advance(1);
@@ -222,7 +225,7 @@ final class QdeviceTest {
     void shouldKeepQuorumByTheDeviceOnceItHasPolledForTheNewRing() {
         startCluster(2, ONE_VOTE);
         register(1, "disk");
-        poll(1, "disk", true, ringId);
+        poll(1, "disk", CAST_VOTE, ringId);
         final RingId before = ringId;
         ringId = ring.wire().install(1);
         ring.wire().run();
@@ -249,7 +252,7 @@ final class QdeviceTest {
     void shouldStopWaitingForDeviceAfterSyncTimeout() {
         startCluster(2, ONE_VOTE);
         register(1, "disk");
-        poll(1, "disk", true, ringId);
+        poll(1, "disk", CAST_VOTE, ringId);
         ringId = ring.wire().install(1);
         ring.wire().run();
         assertFalse(ring.wire().round(), "the token may be held while the device is awaited");
@@ -264,15 +267,15 @@ final class QdeviceTest {
     void shouldBeQuorateWithTheMasterWhenMasterWins() {
         startCluster(3, ONE_VOTE);
         register(1, "disk");
-        poll(1, "disk", true, ringId);
-        assertEquals(CsError.OK, masterWins(1, "disk", true));
+        poll(1, "disk", CAST_VOTE, ringId);
+        assertEquals(CsError.OK, allowMasterWins(1, "disk"));
         assertEquals(1, ring.node(1).config().getU8("runtime.votequorum.qdevice_master_wins", 9));
         ringId = ring.wire().install(1);
         assertEquals(CsError.OK, pollInSync(ringId));
         ring.wire().run();
         ring.expect("yes 4 4 2 3", 1);
         ring.advance(1000).expect("no 4 4 1 3", 1);
-        assertEquals(CsError.OK, poll(1, "disk", false, ringId));
+        assertEquals(CsError.OK, poll(1, "disk", NO_VOTE, ringId));
         ring.expect("no 4 4 1 3", 1);
     }
 
@@ -291,7 +294,7 @@ final class QdeviceTest {
     void shouldRegisterADeviceWithoutVotesWhenNoneIsConfigured() {
         startCluster(2, Map.of());
         assertEquals(CsError.OK, register(1, "disk"));
-        assertEquals(CsError.OK, poll(1, "disk", true, ringId));
+        assertEquals(CsError.OK, poll(1, "disk", CAST_VOTE, ringId));
         ring.expect("yes 2 2 2 2", 1, 2);
     }
 
@@ -307,7 +310,7 @@ final class QdeviceTest {
         ring.node(1).config().put("quorum.two_node", on());
         ring.wire().run();
         assertEquals(CsError.ACCESS, register(1, "disk"));
-        assertEquals(CsError.ACCESS, poll(1, "disk", true, ringId));
+        assertEquals(CsError.ACCESS, poll(1, "disk", CAST_VOTE, ringId));
         assertEquals(0, ring.node(1).config().getU8("runtime.votequorum.qdevice_can_operate", 9));
         assertTrue((ring.flags(1) & VoteQuorumMessages.INFO_FLAG_TWO_NODE) != 0);
     }
@@ -318,7 +321,7 @@ final class QdeviceTest {
         register(1, "disk");
         ring.node(1).config().put("quorum.two_node", on());
         ring.wire().run();
-        assertEquals(CsError.OK, poll(1, "disk", true, ringId));
+        assertEquals(CsError.OK, poll(1, "disk", CAST_VOTE, ringId));
         assertFalse((ring.flags(1) & VoteQuorumMessages.INFO_FLAG_TWO_NODE) != 0);
     }
 }

@@ -16,6 +16,15 @@ class CongestionControllerTest {
     private static final int NODES = 3;
     private static final int LONG = 65_000;
 
+    private static final boolean OTHERS_BUSY = true;
+    private static final boolean OTHERS_IDLE = false;
+    private static final boolean HELD = true;
+    private static final boolean NOT_HELD = false;
+    private static final boolean FRAMES_LOST = true;
+    private static final boolean NO_FRAME_LOST = false;
+    private static final boolean TOKEN_LOST = true;
+    private static final boolean NO_TOKEN_LOST = false;
+
     private final RoundTripEstimator rotations = new RoundTripEstimator();
     private final CongestionController controller = new CongestionController(LONG, rotations);
     private final OrfToken token = new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX]));
@@ -49,7 +58,7 @@ class CongestionControllerTest {
 
     /** Fills a visit that is no probe, lets its rotation take the given time, and returns the bytes sent. */
     private int visit(final long rotationUs) {
-        begin(2, false, false);
+        begin(2, OTHERS_IDLE, NOT_HELD);
         nowNs += rotationUs * 1000;
         return fill();
     }
@@ -59,13 +68,13 @@ class CongestionControllerTest {
         int sent = 0;
         for (int i = 0; i < count; i++) {
             sent = visit(1000);
-            feedback(false, false);
+            feedback(NO_FRAME_LOST, NO_TOKEN_LOST);
         }
         return sent;
     }
 
     private int frames(final int rotation, final boolean waited, final int length) {
-        begin(rotation, true, waited);
+        begin(rotation, OTHERS_BUSY, waited);
         int frames = 0;
         while (frames < MAX_MESSAGES && controller.tryConsume(length)) {
             frames++;
@@ -81,7 +90,7 @@ class CongestionControllerTest {
         long sent = 0;
         int longest = 0;
         for (int rotation = 0; rotation < 640; rotation++) {
-            final int frames = frames(rotation, false, LONG);
+            final int frames = frames(rotation, NOT_HELD, LONG);
             assertEquals(rotation % 64 < 2 ? 0 : Math.max(1, frames), frames);
             longest = Math.max(longest, frames);
             sent += frames;
@@ -97,7 +106,7 @@ class CongestionControllerTest {
         receiveBufferBytes = 3 * LONG;
         int longest = 0;
         for (int rotation = 0; rotation < 640; rotation++) {
-            longest = Math.max(longest, frames(rotation, false, LONG));
+            longest = Math.max(longest, frames(rotation, NOT_HELD, LONG));
             nowNs += 20_000_000;
         }
         assertEquals(3, longest);
@@ -106,7 +115,7 @@ class CongestionControllerTest {
     @Test
     void shouldNotLimitSmallFrames() {
         for (int rotation = 2; rotation < 64; rotation++) {
-            assertEquals(MAX_MESSAGES, frames(rotation, false, 1500));
+            assertEquals(MAX_MESSAGES, frames(rotation, NOT_HELD, 1500));
             nowNs += 100_000;
         }
     }
@@ -114,7 +123,7 @@ class CongestionControllerTest {
     @Test
     void shouldNotMakeALightSenderWaitForTheProbeRotations() {
         for (int rotation = 2; rotation < 200; rotation++) {
-            begin(rotation, false, false);
+            begin(rotation, OTHERS_IDLE, NOT_HELD);
             assertTrue(controller.tryConsume(5000), "rotation " + rotation);
             nowNs += 1_000_000;
         }
@@ -122,13 +131,13 @@ class CongestionControllerTest {
 
     @Test
     void shouldSendImmediatelyWhenTokenWasHeld() {
-        assertEquals(1, frames(64, true, LONG));
-        assertEquals(MAX_MESSAGES, frames(65, true, 1500));
+        assertEquals(1, frames(64, HELD, LONG));
+        assertEquals(MAX_MESSAGES, frames(65, HELD, 1500));
     }
 
     /** Sends as much as the window allows, loses what exceeds the queue with the token, and returns the bytes sent. */
     private int visitThroughQueue(final int rotation, final int queueBytes) {
-        begin(rotation, false, false);
+        begin(rotation, OTHERS_IDLE, NOT_HELD);
         nowNs += 1_000_000;
         final int sent = fill();
         feedback(sent > queueBytes, sent > queueBytes);
@@ -167,7 +176,7 @@ class CongestionControllerTest {
 
     @Test
     void shouldServeRetransmitRequestsInEmptyRotation() {
-        begin(64, false, false);
+        begin(64, OTHERS_IDLE, NOT_HELD);
         for (int i = 0; i < MAX_MESSAGES; i++) {
             assertTrue(controller.tryRetransmit(1500, false, false));
         }
@@ -182,11 +191,11 @@ class CongestionControllerTest {
         receiveBufferBytes = 500_000;
         long sent = 0;
         for (int rotation = 0; rotation < 1000; rotation++) {
-            begin(rotation, false, false);
+            begin(rotation, OTHERS_IDLE, NOT_HELD);
             sent += fill();
             final boolean tokenLost = rotation % 50 == 49;
             nowNs += tokenLost ? 865_000_000 : 1_000_000;
-            feedback(true, tokenLost);
+            feedback(FRAMES_LOST, tokenLost);
         }
         assertTrue(sent > 1000L * receiveBufferBytes * 9 / 10, "sent=" + sent);
     }
@@ -196,25 +205,25 @@ class CongestionControllerTest {
         controller.beginRing(true, 865, 0, nowNs);
         int rotation = 0;
         for (; rotation < 100; rotation++) {
-            frames(rotation, false, LONG);
+            frames(rotation, NOT_HELD, LONG);
             nowNs += 1_000_000;
         }
-        assertEquals(MAX_MESSAGES, frames(rotation++, false, LONG));
+        assertEquals(MAX_MESSAGES, frames(rotation++, NOT_HELD, LONG));
         for (; rotation < 108; rotation++) {
             nowNs += 100_000_000;
-            frames(rotation, false, LONG);
+            frames(rotation, NOT_HELD, LONG);
         }
-        assertEquals(1, frames(rotation, false, LONG));
+        assertEquals(1, frames(rotation, NOT_HELD, LONG));
     }
 
     @Test
     void shouldAllowFramesAsLongAsThePassedBurstsInMixedRing() {
         controller.beginRing(true, 865, 0, nowNs);
         assertFalse(controller.passes(8000));
-        begin(2, false, true);
+        begin(2, OTHERS_IDLE, HELD);
         assertTrue(controller.tryConsume(8000));
-        feedback(false, false);
-        begin(3, false, true);
+        feedback(NO_FRAME_LOST, NO_TOKEN_LOST);
+        begin(3, OTHERS_IDLE, HELD);
         assertTrue(controller.passes(8000));
         assertFalse(controller.passes(8001));
     }
@@ -224,7 +233,7 @@ class CongestionControllerTest {
         controller.beginRing(true, 865, 0, nowNs);
         final int passed = cleanVisits(4);
         visit(865_000);
-        feedback(true, true);
+        feedback(FRAMES_LOST, TOKEN_LOST);
         visit(20_000);
         visit(20_000);
         visit(20_000);
@@ -254,7 +263,7 @@ class CongestionControllerTest {
     @Test
     void shouldInferNoQueueSizeFromALossInLightLoad() {
         for (final boolean lost : new boolean[] {false, true}) {
-            begin(2, false, false);
+            begin(2, OTHERS_IDLE, NOT_HELD);
             assertTrue(controller.tryConsume(100));
             nowNs += 1_000_000;
             feedback(lost, lost);
@@ -266,20 +275,20 @@ class CongestionControllerTest {
     void shouldHalveTheWindowOnOverflow() {
         final int full = cleanVisits(20);
         visit(1000);
-        feedback(true, true);
+        feedback(FRAMES_LOST, TOKEN_LOST);
         assertEquals(full / 2.0, visit(1000), 1400);
     }
 
     @Test
     void shouldNotTakeAPacedVisitForOneBurst() {
         visit(1000);
-        feedback(true, false);
+        feedback(FRAMES_LOST, NO_TOKEN_LOST);
         final int burst = visit(1000);
         controller.beginBurst();
         fill();
-        feedback(false, false);
+        feedback(NO_FRAME_LOST, NO_TOKEN_LOST);
         visit(1000);
-        feedback(true, true);
+        feedback(FRAMES_LOST, TOKEN_LOST);
         assertEquals(burst, cleanVisits(20), 1400);
     }
 
@@ -287,7 +296,7 @@ class CongestionControllerTest {
     void shouldForgetBurstsThatPassedBeforeALoss() {
         cleanVisits(4);
         visit(1000);
-        feedback(true, false);
+        feedback(FRAMES_LOST, NO_TOKEN_LOST);
         receiveBufferBytes = LONG / 2;
         cleanVisits(70);
         assertFalse(controller.passes(LONG));
@@ -298,7 +307,7 @@ class CongestionControllerTest {
         final int plateau = cleanVisits(4);
         for (int i = 0; i < 2; i++) {
             visit(1000);
-            feedback(true, true);
+            feedback(FRAMES_LOST, TOKEN_LOST);
             cleanVisits(1);
         }
         assertTrue(cleanVisits(20) > plateau);
@@ -308,14 +317,14 @@ class CongestionControllerTest {
     void shouldPaceAtTheFastestRateSinceTheLastLoss() {
         rotations.addSample(1_000_000);
         visit(1100);
-        feedback(false, false);
+        feedback(NO_FRAME_LOST, NO_TOKEN_LOST);
         visit(1100);
-        feedback(true, true);
+        feedback(FRAMES_LOST, TOKEN_LOST);
         visit(1000 + 2520);
         assertEquals(CongestionController.END_OF_VISIT, controller.pacingDelayNs(Long.MAX_VALUE, visitNs));
-        feedback(false, false);
+        feedback(NO_FRAME_LOST, NO_TOKEN_LOST);
         visit(9000);
-        feedback(false, false);
+        feedback(NO_FRAME_LOST, NO_TOKEN_LOST);
         visit(1000);
         assertEquals(100 * (25_200 - 25_500 / 4), controller.pacingDelayNs(Long.MAX_VALUE, visitNs));
     }
@@ -331,7 +340,7 @@ class CongestionControllerTest {
     void shouldKeepTheWindowButSplitPacketsAfterAShortHold() {
         final int sent = cleanVisits(4);
         assertTrue(controller.passes(LONG));
-        begin(2, false, true);
+        begin(2, OTHERS_IDLE, HELD);
         assertTrue(fill() >= sent);
         assertFalse(controller.passes(LONG));
     }
@@ -348,7 +357,7 @@ class CongestionControllerTest {
     void shouldLimitRetransmissionsByQuota(
             final boolean mixed, final boolean stalled, final int queued, final int messages, final int packets) {
         controller.beginRing(mixed, 865, 0, nowNs);
-        begin(2, false, false);
+        begin(2, OTHERS_IDLE, NOT_HELD);
         int served = 0;
         while (served < 100 && controller.tryRetransmit(1500, queued > 0 && queued <= MAX_MESSAGES, stalled)) {
             served++;

@@ -82,8 +82,8 @@ class AeadTest {
     @ParameterizedTest
     @CsvSource({"OPENSSL, JAVA", "JAVA, BOUNCYCASTLE", "BOUNCYCASTLE, OPENSSL"})
     void shouldOpenFramesOfAnotherProvider(final Crypto from, final Crypto to) throws GeneralSecurityException {
-        final Aead sender = create(from, true);
-        final Aead receiver = create(to, false);
+        final Aead sender = encryptor(from);
+        final Aead receiver = decryptor(to);
         final Random random = new Random(1);
         for (int length = KnetFrame.DATAGRAM_MAX; length > 0; length = length * 7 / 8) {
             final byte[] nonceAndFrame = new byte[FRAME + length];
@@ -105,7 +105,7 @@ class AeadTest {
         final byte[] plain = new byte[FRAME + 100];
         new Random(1).nextBytes(plain);
         sealed.putBytes(0, plain, plain.length);
-        create(library, true).seal(sealed, 0, FRAME, 100);
+        encryptor(library).seal(sealed, 0, FRAME, 100);
         final byte[] expected = NativeBytes.toArray(sealed, 0, plain.length + Aead.TAG_LENGTH);
         for (final SegmentView tail :
                 List.of(NativeBytes.copyOf(plain), new SegmentView(MemorySegment.ofArray(plain)))) {
@@ -113,7 +113,7 @@ class AeadTest {
                 final SegmentView datagram = NativeBytes.allocate(expected.length);
                 datagram.putBytes(0, plain, FRAME + head);
 
-                create(library, true).seal(datagram, 0, FRAME, head, tail, FRAME + head, 100 - head);
+                encryptor(library).seal(datagram, 0, FRAME, head, tail, FRAME + head, 100 - head);
 
                 assertArrayEquals(expected, NativeBytes.toArray(datagram, 0, expected.length));
             }
@@ -123,9 +123,9 @@ class AeadTest {
     @ParameterizedTest
     @EnumSource(Crypto.class)
     void shouldRejectEveryBitFlipAndTruncationAndStayUsable(final Crypto library) throws GeneralSecurityException {
-        final Aead receiver = create(library, false);
+        final Aead receiver = decryptor(library);
         final int sealedLength = 20 + Aead.TAG_LENGTH;
-        create(library, true).seal(sealed, 0, FRAME, 20);
+        encryptor(library).seal(sealed, 0, FRAME, 20);
         for (int bit = 0; bit < (FRAME + sealedLength) * Byte.SIZE; bit++) {
             final int at = bit / Byte.SIZE;
             final byte original = sealed.getByte(at);
@@ -152,8 +152,8 @@ class AeadTest {
     @Test
     @ExtendWith(DaemonJvmExtension.class)
     void shouldAllocateNothingWithOpensslForAuthenticAndForgedInput() throws GeneralSecurityException {
-        final Aead sender = create(Crypto.OPENSSL, true);
-        final Aead receiver = create(Crypto.OPENSSL, false);
+        final Aead sender = encryptor(Crypto.OPENSSL);
+        final Aead receiver = decryptor(Crypto.OPENSSL);
         AllocationAssertions.assertNone(() -> {
             for (int i = 0; i < 2000; i++) {
                 sender.seal(sealed, 0, FRAME, 70);
@@ -165,7 +165,7 @@ class AeadTest {
 
     @Test
     void shouldCheckBoundsBeforeCallingOpenssl() throws GeneralSecurityException {
-        final Aead receiver = create(Crypto.OPENSSL, false);
+        final Aead receiver = decryptor(Crypto.OPENSSL);
 
         assertThrows(
                 IndexOutOfBoundsException.class,
@@ -176,13 +176,13 @@ class AeadTest {
         assertThrows(IndexOutOfBoundsException.class, () -> receiver.open(sealed, -1, FRAME, 100, opened, 0));
         assertThrows(
                 IndexOutOfBoundsException.class,
-                () -> create(Crypto.OPENSSL, true).seal(NativeBytes.allocate(FRAME + 99), 0, FRAME, 84));
+                () -> encryptor(Crypto.OPENSSL).seal(NativeBytes.allocate(FRAME + 99), 0, FRAME, 84));
         assertThrows(IndexOutOfBoundsException.class, () -> open(receiver, 15));
     }
 
     @Test
     void shouldThrowAfterOpensslKeyIsErased() throws GeneralSecurityException {
-        final Aead sender = create(Crypto.OPENSSL, true);
+        final Aead sender = encryptor(Crypto.OPENSSL);
 
         sender.erase();
         sender.erase();
@@ -198,10 +198,11 @@ class AeadTest {
         return HEX.formatHex(bytes.segment().toArray(ValueLayout.JAVA_BYTE));
     }
 
-    private static Aead create(final Crypto library, final boolean encrypts) throws GeneralSecurityException {
-        return CryptoProviders.of(library)
-                .aead(
-                        encrypts ? Direction.ENCRYPT : Direction.DECRYPT,
-                        MemorySegment.ofArray(new byte[Aead.KEY_LENGTH]));
+    private static Aead encryptor(final Crypto library) throws GeneralSecurityException {
+        return CryptoProviders.of(library).aead(Direction.ENCRYPT, MemorySegment.ofArray(new byte[Aead.KEY_LENGTH]));
+    }
+
+    private static Aead decryptor(final Crypto library) throws GeneralSecurityException {
+        return CryptoProviders.of(library).aead(Direction.DECRYPT, MemorySegment.ofArray(new byte[Aead.KEY_LENGTH]));
     }
 }
