@@ -37,6 +37,11 @@ final class SafetyTest {
     private static final long FIXED_SEEDS = 5;
     private static final long COVERAGE_SEEDS = 30;
 
+    private static final boolean ENCRYPTED = true;
+    private static final boolean PLAINTEXT = false;
+    private static final boolean BUSY = true;
+    private static final boolean NOT_BUSY = false;
+
     /** Returns a plan of three Gatun nodes with one vote each and default timeouts, in passive link mode. */
     private static ClusterPlan threeNodes(
             final long seed, final int links, final boolean encrypted, final boolean busy) {
@@ -54,23 +59,28 @@ final class SafetyTest {
 
     /** Plays one episode on three nodes, at whose beginning node 1 sends long messages. */
     private static SimResult playInBulk(final int messages, final List<Fault> faults) {
-        return new SafetyScenario(threeNodes(3, 1, false, false), List.of(faults))
+        return new SafetyScenario(threeNodes(3, 1, PLAINTEXT, NOT_BUSY), List.of(faults))
                 .runWith(cluster -> cluster.host(1).clients.sendBulk(messages, 900_000));
     }
 
-    /** Returns a fault on all links from the other two nodes to one node, or in the opposite direction. */
-    private static Fault faultAt(
-            final int node,
-            final boolean inbound,
-            final FaultKind kind,
-            final int level,
-            final long startMs,
-            final long endMs) {
-        final List<Fault.Path> paths = Stream.of(1, 2, 3)
-                .filter(other -> other != node)
-                .map(other -> inbound ? new Fault.Path(other, node) : new Fault.Path(node, other))
-                .toList();
+    /** Returns a fault on all links from the other two nodes to one node. */
+    private static Fault inboundFault(
+            final int node, final FaultKind kind, final int level, final long startMs, final long endMs) {
+        final List<Fault.Path> paths =
+                otherNodes(node).map(other -> new Fault.Path(other, node)).toList();
         return new Fault(kind, startMs, endMs, List.of(node), paths, Fault.ALL_LINKS, level);
+    }
+
+    /** Returns a fault on all links from one node to the other two. */
+    private static Fault outboundFault(
+            final int node, final FaultKind kind, final int level, final long startMs, final long endMs) {
+        final List<Fault.Path> paths =
+                otherNodes(node).map(other -> new Fault.Path(node, other)).toList();
+        return new Fault(kind, startMs, endMs, List.of(node), paths, Fault.ALL_LINKS, level);
+    }
+
+    private static Stream<Integer> otherNodes(final int node) {
+        return Stream.of(1, 2, 3).filter(other -> other != node);
     }
 
     /** Asserts that a run of one episode has kept all invariants, and returns its history. */
@@ -81,7 +91,7 @@ final class SafetyTest {
 
     private static SimResult forge(final boolean encrypted) {
         return play(
-                threeNodes(1, 1, encrypted, false),
+                threeNodes(1, 1, encrypted, NOT_BUSY),
                 List.of(new Fault(FaultKind.FORGERY, 0, 1000, List.of(), List.of(), Fault.ALL_LINKS, 0)));
     }
 
@@ -113,7 +123,7 @@ final class SafetyTest {
     @Test
     void shouldRekeyOnTimeAfterAPeerHasReturnedToCCorosync() {
         final ClusterPlan plan = IntStream.iterate(1, seed -> seed + 1)
-                .mapToObj(seed -> threeNodes(seed, 1, true, false))
+                .mapToObj(seed -> threeNodes(seed, 1, ENCRYPTED, NOT_BUSY))
                 .filter(any -> !any.requiresSessions()
                         && IntStream.rangeClosed(1, 3).allMatch(node -> any.rekeyIntervalS(node) == 1))
                 .findFirst()
@@ -128,7 +138,7 @@ final class SafetyTest {
      */
     @Test
     void shouldNotStallWhileShortFragmentsOvertakeLongOnes() {
-        final ClusterPlan plan = threeNodes(1, 1, true, false);
+        final ClusterPlan plan = threeNodes(1, 1, ENCRYPTED, NOT_BUSY);
         plan.engines = List.of(ClusterPlan.Engine.GATUN, ClusterPlan.Engine.C_STAND_IN, ClusterPlan.Engine.GATUN);
         final Fault delay = Fault.ofPaths(FaultKind.LONG_PACKET_DELAY, Fault.paths(3, (from, _) -> from == 2), 433, 229)
                 .during(0, 12_000);
@@ -195,8 +205,8 @@ final class SafetyTest {
     @Test
     void shouldRetryAReloadDuringASynchronisation() {
         final List<Fault> faults =
-                List.of(faultAt(1, true, FaultKind.DELAY, 100, 0, 5000), faultAt(3, true, FaultKind.KILL, 0, 0, 5000));
-        checkedHistory(new SafetyScenario(threeNodes(1, 1, false, false), List.of(faults)).runWith(cluster -> {
+                List.of(inboundFault(1, FaultKind.DELAY, 100, 0, 5000), inboundFault(3, FaultKind.KILL, 0, 0, 5000));
+        checkedHistory(new SafetyScenario(threeNodes(1, 1, PLAINTEXT, NOT_BUSY), List.of(faults)).runWith(cluster -> {
             for (long ms = 0; ms < 3000; ms += 200) {
                 cluster.at(cluster.nowNs() + ms * 1_000_000, cluster.host(1).clients::requestReload);
             }
@@ -410,7 +420,7 @@ final class SafetyTest {
     void shouldKeepTheRingIfOnlyTheLinkInUseLosesTheToken() {
         final Fault fault =
                 new Fault(FaultKind.MTU_BLACK_HOLE, 0, 10_000, List.of(3), List.of(new Fault.Path(3, 1)), 0, 100);
-        final SafetyHistory history = checkedHistory(play(threeNodes(1, 2, true, false), List.of(fault)));
+        final SafetyHistory history = checkedHistory(play(threeNodes(1, 2, ENCRYPTED, NOT_BUSY), List.of(fault)));
         assertEquals(List.of(), history.views);
     }
 
@@ -429,7 +439,7 @@ final class SafetyTest {
     /** Node 1 has three of five votes. Its engine is killed, and restarts after two seconds. */
     @Test
     void shouldKeepTheQuorumWhileTheNodeWithMostVotesRestarts() {
-        final ClusterPlan plan = threeNodes(1, 1, true, true);
+        final ClusterPlan plan = threeNodes(1, 1, ENCRYPTED, BUSY);
         plan.votes = List.of(3, 1, 1);
         final SafetyHistory history = checkedHistory(
                 play(plan, List.of(Fault.ofNode(FaultKind.KILL, 1, 0).during(0, 2000))));
@@ -456,7 +466,8 @@ final class SafetyTest {
                 List.of(new Fault.Path(1, 3), new Fault.Path(2, 3), new Fault.Path(3, 1), new Fault.Path(3, 2));
         for (final int link : new int[] {0, 1}) {
             final SimResult result = play(
-                    threeNodes(3, 2, false, true), List.of(new Fault(kind, 0, 20_000, List.of(3), paths, link, level)));
+                    threeNodes(3, 2, PLAINTEXT, BUSY),
+                    List.of(new Fault(kind, 0, 20_000, List.of(3), paths, link, level)));
             assertNull(result.failure());
             for (final SafetyChecker episode : result.episodes()) {
                 final SafetyHistory history = episode.history();
@@ -478,12 +489,12 @@ final class SafetyTest {
     @Test
     void shouldLoseQuorumOnTimeWhenOwnFirewallBlocksOutputInMixedRing() {
         assertTrue(IntStream.rangeClosed(1, 10).anyMatch(seed -> {
-            final ClusterPlan plan = threeNodes(seed, 1, false, true);
+            final ClusterPlan plan = threeNodes(seed, 1, PLAINTEXT, BUSY);
             plan.engines =
                     List.of(ClusterPlan.Engine.C_STAND_IN, ClusterPlan.Engine.C_STAND_IN, ClusterPlan.Engine.GATUN);
             plan.tokenMs = 1000;
             final SafetyHistory history =
-                    checkedHistory(play(plan, List.of(faultAt(3, false, FaultKind.REJECT_OUTPUT, 0, 0, 20_000))));
+                    checkedHistory(play(plan, List.of(outboundFault(3, FaultKind.REJECT_OUTPUT, 0, 0, 20_000))));
             final long excludedMs = history.quorums.stream()
                     .filter(quorum -> quorum.quorate() && !quorum.members().contains(3))
                     .findFirst()
@@ -497,7 +508,7 @@ final class SafetyTest {
     @ParameterizedTest
     @EnumSource(names = {"GATUN", "C_STAND_IN"})
     void shouldLoseQuorumAtTheDeadlineWhenAMinorityCannotFormARing(final ClusterPlan.Engine third) {
-        final ClusterPlan plan = threeNodes(1, 0, false, true);
+        final ClusterPlan plan = threeNodes(1, 0, PLAINTEXT, BUSY);
         plan.engines = List.of(ClusterPlan.Engine.GATUN, ClusterPlan.Engine.GATUN, third);
         plan.votes = List.of(1, 1, 3);
         final List<Fault.Path> slow = List.of(new Fault.Path(1, 2), new Fault.Path(2, 1));
@@ -516,7 +527,7 @@ final class SafetyTest {
     @Test
     void shouldKeepRingWhenOneNodeReceivesOnlyShortPackets() {
         final SafetyHistory history = checkedHistory(play(
-                threeNodes(3, 1, false, true), List.of(faultAt(1, true, FaultKind.MTU_BLACK_HOLE, 300, 0, 10_000))));
+                threeNodes(3, 1, PLAINTEXT, BUSY), List.of(inboundFault(1, FaultKind.MTU_BLACK_HOLE, 300, 0, 10_000))));
         assertEquals(List.of(), history.views, history::toString);
     }
 
@@ -527,8 +538,8 @@ final class SafetyTest {
         final SafetyHistory history = checkedHistory(playInBulk(
                 1,
                 List.of(
-                        faultAt(1, true, FaultKind.DELAY, 10, 0, 200),
-                        faultAt(3, true, FaultKind.LINE_RATE, 100_000, afterMs, 30_000))));
+                        inboundFault(1, FaultKind.DELAY, 10, 0, 200),
+                        inboundFault(3, FaultKind.LINE_RATE, 100_000, afterMs, 30_000))));
         assertEquals(List.of(), history.views, history::toString);
         assertTrue(
                 history.stalls.stream().allMatch(stall -> stall.endMs() - stall.startMs() < 3000), history::toString);
@@ -539,19 +550,19 @@ final class SafetyTest {
     @CsvSource({"KILL, 1", "KILL, 2", "PAUSE, 1", "PAUSE, 3", "SHUTDOWN, 1", "LOSS, 2"})
     void shouldKeepAllInvariantsWhenAFaultInterruptsPacing(final FaultKind kind, final int node) {
         final List<Fault> path = List.of(
-                faultAt(1, false, FaultKind.DELAY, 2, -1, 20_000),
-                faultAt(1, false, FaultKind.LINE_RATE, 100_000, -1, 20_000));
+                outboundFault(1, FaultKind.DELAY, 2, -1, 20_000),
+                outboundFault(1, FaultKind.LINE_RATE, 100_000, -1, 20_000));
         final int faultMs = playAndSamplePacing(path).nextSetBit(1000) + 1;
         assertTrue(faultMs > 0, "node 1 does not pace");
         final List<Fault> faults = new ArrayList<>(path);
-        faults.add(faultAt(node, true, kind, 20, faultMs, 12_000));
+        faults.add(inboundFault(node, kind, 20, faultMs, 12_000));
         assertTrue(playAndSamplePacing(faults).get(faultMs - 1), "node 1 did not pace just before the fault");
     }
 
     /** Plays faults while node 1 sends in bulk, and returns the milliseconds at which it paces. */
     private static BitSet playAndSamplePacing(final List<Fault> faults) {
         final BitSet pacing = new BitSet();
-        checkedHistory(new SafetyScenario(threeNodes(3, 1, false, false), List.of(faults)).runWith(cluster -> {
+        checkedHistory(new SafetyScenario(threeNodes(3, 1, PLAINTEXT, NOT_BUSY), List.of(faults)).runWith(cluster -> {
             cluster.host(1).clients.sendBulk(20, 900_000);
             IntStream.range(0, 2000)
                     .forEach(ms -> cluster.at(
@@ -566,7 +577,7 @@ final class SafetyTest {
 
     @Test
     void shouldRepeatRunOfSeed() {
-        final ClusterPlan plan = threeNodes(2, 2, true, false);
+        final ClusterPlan plan = threeNodes(2, 2, ENCRYPTED, NOT_BUSY);
         final SimCluster first = SafetyScenario.of(plan).run().cluster();
         final SimCluster second = SafetyScenario.of(plan).run().cluster();
         assertEquals(first.nowNs(), second.nowNs());

@@ -201,6 +201,14 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
         }
     }
 
+    public void resumeTimersFirst() {
+        resume(true);
+    }
+
+    public void resumeFramesFirst() {
+        resume(false);
+    }
+
     private void resumeHost() {
         host.cluster.end(Fault.ofNode(FaultKind.PAUSE, id, 0));
     }

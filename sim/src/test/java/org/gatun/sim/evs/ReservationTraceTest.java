@@ -27,6 +27,9 @@ final class ReservationTraceTest {
     private static final int WINDOW = 4;
     private static final int VISIT = 3;
 
+    private static final boolean PARKED = true;
+    private static final boolean NOT_PARKED = false;
+
     private final Trace trace = new Trace();
     private final ProcessTrace rep = trace.process(1);
     private final ProcessTrace b = trace.process(2);
@@ -39,9 +42,9 @@ final class ReservationTraceTest {
             process.limits(WINDOW, VISIT, true);
             process.install(ConfigurationId.regular(RING), 1, 2, 3);
         }
-        visit(b, 0, false);
-        visit(c, 0, false);
-        accept(rep, 0, false);
+        visit(b, 0, NOT_PARKED);
+        visit(c, 0, NOT_PARKED);
+        accept(rep, 0, NOT_PARKED);
         rep.reserve(RING, 1, 8, List.of(2, 3));
     }
 
@@ -50,18 +53,18 @@ final class ReservationTraceTest {
         b.skip(0, 1);
         send(c, 2);
         deliver(rep, c, 2);
-        pass(rep, 0, true);
-        accept(b, 0, true);
-        pass(b, 1, true);
-        accept(c, 1, true);
-        pass(c, 2, true);
-        accept(rep, 2, true);
+        pass(rep, 0, PARKED);
+        accept(b, 0, PARKED);
+        pass(b, 1, PARKED);
+        accept(c, 1, PARKED);
+        pass(c, 2, PARKED);
+        accept(rep, 2, PARKED);
         send(rep, 9);
-        pass(rep, 9, false);
-        accept(b, 9, false);
+        pass(rep, 9, NOT_PARKED);
+        accept(b, 9, NOT_PARKED);
         List.of(3, 5, 7).forEach(seq -> b.skip(0, seq));
         send(b, 10);
-        pass(b, 10, false);
+        pass(b, 10, NOT_PARKED);
         require();
     }
 
@@ -100,8 +103,8 @@ final class ReservationTraceTest {
     @Test
     void shouldDetectNumberAssignedWithAParkedToken() {
         send(c, 8);
-        pass(rep, 8, true);
-        accept(b, 8, true);
+        pass(rep, 8, PARKED);
+        accept(b, 8, PARKED);
         send(b, 9);
         require(HOLDER_NUMBERS);
     }
@@ -121,8 +124,8 @@ final class ReservationTraceTest {
 
     @Test
     void shouldDetectReservationByAnotherMember() {
-        pass(rep, 0, true);
-        accept(b, 0, true);
+        pass(rep, 0, PARKED);
+        accept(b, 0, PARKED);
         b.reserve(RING, 1, 1, List.of(2));
         require(RESERVED);
     }
@@ -136,42 +139,42 @@ final class ReservationTraceTest {
 
     @Test
     void shouldDetectReservationAfterUnparking() {
-        pass(rep, 8, false);
+        pass(rep, 8, NOT_PARKED);
         rep.reserve(RING, 9, 9, List.of(2));
         require(HOLDER_NUMBERS);
     }
 
     @Test
     void shouldDetectUnparkingBelowAReservedNumber() {
-        pass(rep, 7, false);
+        pass(rep, 7, NOT_PARKED);
         require(HOLDER_NUMBERS);
     }
 
     @Test
     void shouldDetectUnparkingByAnotherMember() {
-        pass(rep, 0, true);
-        accept(b, 0, true);
-        pass(b, 0, false);
+        pass(rep, 0, PARKED);
+        accept(b, 0, PARKED);
+        pass(b, 0, NOT_PARKED);
         require(HOLDER_NUMBERS);
     }
 
     @Test
     void shouldDetectParkedTokenRaisedToAnUnusedNumber() {
-        pass(rep, 1, true);
+        pass(rep, 1, PARKED);
         require(HOLDER_NUMBERS);
     }
 
     @Test
     void shouldDetectRequestAboveTheRaisedSeq() {
         send(c, 2);
-        pass(rep, 0, true);
-        accept(b, 0, true);
+        pass(rep, 0, PARKED);
+        accept(b, 0, PARKED);
         b.requestRetransmit(RING, 2, 0);
-        pass(b, 2, true);
+        pass(b, 2, PARKED);
         require();
-        accept(c, 2, true);
+        accept(c, 2, PARKED);
         c.requestRetransmit(RING, 3, 0);
-        pass(c, 2, true);
+        pass(c, 2, PARKED);
         require(REQUESTS);
     }
 
@@ -219,14 +222,14 @@ final class ReservationTraceTest {
         send(rep, 9);
         rep.burst();
         send(rep, 10);
-        pass(rep, 10, false);
-        accept(b, 10, false);
+        pass(rep, 10, NOT_PARKED);
+        accept(b, 10, NOT_PARKED);
         List.of(11, 12, 13).forEach(seq -> send(b, seq));
-        pass(b, 13, false);
+        pass(b, 13, NOT_PARKED);
         require();
-        accept(c, 13, false);
+        accept(c, 13, NOT_PARKED);
         send(c, 14);
-        pass(c, 14, false);
+        pass(c, 14, NOT_PARKED);
         require(WINDOWS);
     }
 
@@ -237,7 +240,7 @@ final class ReservationTraceTest {
         rep.burst();
         List.of(9, 10, 11, 12).forEach(seq -> send(rep, seq));
         if (leaves) {
-            pass(rep, 12, false);
+            pass(rep, 12, NOT_PARKED);
             require(WINDOWS);
         } else {
             rep.gather();

@@ -96,7 +96,7 @@ final class SafetyCheckerTest {
         }
 
         /** All members install a ring and report it. */
-        Episode ring(final int timeMs, final boolean quorate, final Integer... members) {
+        private Episode ring(final int timeMs, final boolean quorate, final Integer... members) {
             ringSeq += 4;
             for (final int node : members) {
                 history.views.add(new SafetyHistory.View(timeMs, node, ringSeq, List.of(members)));
@@ -105,14 +105,22 @@ final class SafetyCheckerTest {
             return this;
         }
 
+        Episode quorateRing(final int timeMs, final Integer... members) {
+            return ring(timeMs, true, members);
+        }
+
+        Episode inquorateRing(final int timeMs, final Integer... members) {
+            return ring(timeMs, false, members);
+        }
+
         /** Nodes 1 and 2 exclude node 3, which notices {@code skewMs} later. */
         Episode evict3(final int timeMs, final int skewMs) {
-            return ring(timeMs, true, 1, 2).ring(timeMs + skewMs, false, 3);
+            return quorateRing(timeMs, 1, 2).inquorateRing(timeMs + skewMs, 3);
         }
 
         /** All nodes form a ring when the last fault ends. */
         Episode merged() {
-            return ring((int) history.endMs(), true, 1, 2, 3);
+            return quorateRing((int) history.endMs(), 1, 2, 3);
         }
 
         Episode stall(final int node, final int durationMs) {
@@ -152,12 +160,12 @@ final class SafetyCheckerTest {
         final List<Path> link13 = List.of(new Path(1, 3), new Path(3, 1));
         new Episode(FaultKind.KILL, 1000, ISOLATED_3, 3)
                 .fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
-                .ring(9000, false, 1)
-                .ring(9000, true, 2, 3)
+                .inquorateRing(9000, 1)
+                .quorateRing(9000, 2, 3)
                 .holds();
         new Episode(FaultKind.KILL, LONG_MS, ISOLATED_3, 3)
                 .fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
-                .ring(9000, false, 1)
+                .inquorateRing(9000, 1)
                 .violates(Invariant.NO_BYSTANDERS);
     }
 
@@ -167,11 +175,11 @@ final class SafetyCheckerTest {
         final List<Path> link13 = List.of(new Path(1, 3), new Path(3, 1));
         new Episode(FaultKind.CUT, LONG_MS, link13, 1, 3)
                 .fault(FaultKind.SHUTDOWN, EXCLUSION_MS - HOLD_MS, LONG_MS, ISOLATED_3, 3)
-                .ring(EXCLUSION_MS - HOLD_MS, false, 1)
+                .inquorateRing(EXCLUSION_MS - HOLD_MS, 1)
                 .holds();
         new Episode(FaultKind.CUT, LONG_MS, link13, 1, 3)
                 .fault(FaultKind.SHUTDOWN, EXCLUSION_MS - HOLD_MS - 1, LONG_MS, ISOLATED_3, 3)
-                .ring(EXCLUSION_MS, false, 1)
+                .inquorateRing(EXCLUSION_MS, 1)
                 .violates(Invariant.NO_BYSTANDERS);
     }
 
@@ -184,8 +192,8 @@ final class SafetyCheckerTest {
                 .votes(1, 1, 2)
                 .fault(FaultKind.SHUTDOWN, stopMs, LONG_MS + 1, isolated1, 1)
                 .fault(FaultKind.SHUTDOWN, stopMs, LONG_MS + 1, isolated2, 2)
-                .ring(EXCLUSION_MS, true, 1, 2)
-                .ring(LONG_MS, false, 3);
+                .quorateRing(EXCLUSION_MS, 1, 2)
+                .inquorateRing(LONG_MS, 3);
         stopAt.apply(EXCLUSION_MS - HOLD_MS).holds();
         stopAt.apply(EXCLUSION_MS - HOLD_MS - 1).violates(Invariant.NO_BYSTANDERS);
     }
@@ -197,9 +205,9 @@ final class SafetyCheckerTest {
         final List<Path> isolated1 = List.of(new Path(1, 2), new Path(2, 1), new Path(1, 3), new Path(3, 1));
         final IntFunction<Episode> stopAt = stopMs -> new Episode(FaultKind.CUT, LONG_MS, link13, 1, 3)
                 .fault(FaultKind.SHUTDOWN, stopMs, LONG_MS, isolated1, 1)
-                .ring(EXCLUSION_MS, false, 3)
-                .ring(EXCLUSION_MS, true, 1, 2)
-                .ring(2 * EXCLUSION_MS, false, 2);
+                .inquorateRing(EXCLUSION_MS, 3)
+                .quorateRing(EXCLUSION_MS, 1, 2)
+                .inquorateRing(2 * EXCLUSION_MS, 2);
         stopAt.apply(2 * EXCLUSION_MS).holds();
         stopAt.apply(2 * EXCLUSION_MS + 1).violates(Invariant.NO_BYSTANDERS);
     }
@@ -209,9 +217,9 @@ final class SafetyCheckerTest {
         final IntFunction<Episode> restartAt = restartMs -> new Episode(FaultKind.CRASH, restartMs, ISOLATED_3, 3)
                 .votes(1, 1, 2)
                 .withDevice()
-                .ring(EXCLUSION_MS, false, 1, 2)
-                .ring(EXCLUSION_MS, true, 3)
-                .ring(EXCLUSION_MS + 200, true, 1, 2, 3);
+                .inquorateRing(EXCLUSION_MS, 1, 2)
+                .quorateRing(EXCLUSION_MS, 3)
+                .quorateRing(EXCLUSION_MS + 200, 1, 2, 3);
         restartAt.apply(EXCLUSION_MS).holds();
         restartAt.apply(EXCLUSION_MS + 1).violates(Invariant.NO_BYSTANDERS);
         restartAt.apply(EXCLUSION_MS - TOKEN_MS).violates(Invariant.NO_BYSTANDERS);
@@ -222,11 +230,11 @@ final class SafetyCheckerTest {
         final int deadlineMs = EXCLUSION_MS + CONSENSUS_MS + SKEW_MS;
         new Episode(FaultKind.CUT, LONG_MS, ISOLATED_3, 3)
                 .withCNode()
-                .ring(deadlineMs, false, 3)
+                .inquorateRing(deadlineMs, 3)
                 .holds();
         new Episode(FaultKind.CUT, LONG_MS, ISOLATED_3, 3)
                 .withCNode()
-                .ring(deadlineMs + 1, false, 3)
+                .inquorateRing(deadlineMs + 1, 3)
                 .violates(Invariant.FENCING_DEADLINE);
     }
 
@@ -234,7 +242,7 @@ final class SafetyCheckerTest {
     void shouldExpectNoRingOfAPausedNode() {
         new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
                 .votes(1, 1, 3)
-                .ring(EXCLUSION_MS, false, 1, 2)
+                .inquorateRing(EXCLUSION_MS, 1, 2)
                 .holds();
     }
 
@@ -242,7 +250,7 @@ final class SafetyCheckerTest {
     private static Episode rejoin(final FaultKind condition, final int joinMs) {
         return new Episode(condition, LONG_MS, ISOLATED_3, 3)
                 .fault(FaultKind.KILL, 0, 1000, ISOLATED_3, 3)
-                .ring(1000 + joinMs, true, 1, 2, 3);
+                .quorateRing(1000 + joinMs, 1, 2, 3);
     }
 
     /** The token crosses the paths of node 3 twice, and T / 8 is 375 ms. */
@@ -305,8 +313,8 @@ final class SafetyCheckerTest {
     void shouldBoundJoinOnEachSideOfAPartition() {
         final IntFunction<Episode> joinAfter = joinMs -> isolated(LONG_MS)
                 .fault(FaultKind.KILL, 0, 1000, List.of(new Path(1, 2), new Path(2, 1)), 2)
-                .ring(EXCLUSION_MS, false, 3)
-                .ring(1000 + joinMs, true, 1, 2);
+                .inquorateRing(EXCLUSION_MS, 3)
+                .quorateRing(1000 + joinMs, 1, 2);
         joinAfter.apply(2 * EXCLUSION_MS).holds();
         joinAfter.apply(2 * EXCLUSION_MS + 1).violates(Invariant.BOUNDED_JOIN);
     }
@@ -321,7 +329,7 @@ final class SafetyCheckerTest {
     void shouldRejectViewsAndStallsByAReload() {
         slowReload().stall(1, TOKEN_MS).holds();
         slowReload().stall(1, TOKEN_MS + 1).violates(Invariant.HARMLESS_RELOAD);
-        slowReload().ring(1, true, 1, 2, 3).violates(Invariant.HARMLESS_RELOAD);
+        slowReload().quorateRing(1, 1, 2, 3).violates(Invariant.HARMLESS_RELOAD);
     }
 
     @Test
@@ -335,7 +343,7 @@ final class SafetyCheckerTest {
         final Supplier<Episode> view = () -> lossy(LONG_MS)
                 .fault(FaultKind.RELOAD, 0, TOKEN_MS, List.of())
                 .level(1)
-                .ring(1, true, 1, 2, 3);
+                .quorateRing(1, 1, 2, 3);
         view.get().withCNode().holds();
         view.get().violates(Invariant.HARMLESS_RELOAD);
     }
@@ -393,7 +401,7 @@ final class SafetyCheckerTest {
     @Test
     void shouldRejectEvictionAfterShortOutage() {
         final int limitMs = TOKEN_MS - RETRANSMIT_MS;
-        isolated(limitMs - 1).ring(TOKEN_MS, true, 1, 2, 3).holds();
+        isolated(limitMs - 1).quorateRing(TOKEN_MS, 1, 2, 3).holds();
         isolated(limitMs - 1).withCNode().evict3(100, 0).violates(Invariant.SHORT_OUTAGE);
         isolated(limitMs).evict3(100, 0).holds();
     }
@@ -407,23 +415,23 @@ final class SafetyCheckerTest {
     void shouldRejectEvictionOfBrieflyCutNodeWhenAnotherIsKilled() {
         final List<Path> link = List.of(new Path(1, 2));
         killed().fault(FaultKind.CUT, 0, 1000, link, 1, 2)
-                .ring(1000, true, 1, 2)
+                .quorateRing(1000, 1, 2)
                 .holds();
-        killed().fault(FaultKind.CUT, 0, 1000, link, 1, 2).ring(900, false, 1).violates(Invariant.SHORT_OUTAGE);
+        killed().fault(FaultKind.CUT, 0, 1000, link, 1, 2).inquorateRing(900, 1).violates(Invariant.SHORT_OUTAGE);
     }
 
     @Test
     void shouldRejectEvictionOfNodeThatReachesAll() {
         linkCut().evict3(EXCLUSION_MS, 0).holds();
-        linkCut().ring(EXCLUSION_MS, false, 1).evict3(EXCLUSION_MS + 1, 0).violates(Invariant.NO_BYSTANDERS);
-        linkCut().ring(EXCLUSION_MS, true, 2, 3).evict3(EXCLUSION_MS + 1, 0).violates(Invariant.NO_BYSTANDERS);
-        linkCut().withCNode().ring(EXCLUSION_MS, false, 1).holds();
+        linkCut().inquorateRing(EXCLUSION_MS, 1).evict3(EXCLUSION_MS + 1, 0).violates(Invariant.NO_BYSTANDERS);
+        linkCut().quorateRing(EXCLUSION_MS, 2, 3).evict3(EXCLUSION_MS + 1, 0).violates(Invariant.NO_BYSTANDERS);
+        linkCut().withCNode().inquorateRing(EXCLUSION_MS, 1).holds();
     }
 
     @Test
     void shouldRejectSplitOfMajorityWhenOneNodeIsIsolated() {
         isolated(LONG_MS)
-                .ring(EXCLUSION_MS, false, 2)
+                .inquorateRing(EXCLUSION_MS, 2)
                 .evict3(EXCLUSION_MS + 1, 0)
                 .violates(Invariant.NO_BYSTANDERS);
     }
@@ -432,8 +440,8 @@ final class SafetyCheckerTest {
     void shouldRequireRingWithMostVotes() {
         linkCut()
                 .votes(2, 1, 2)
-                .ring(EXCLUSION_MS, true, 1, 3)
-                .ring(EXCLUSION_MS, false, 2)
+                .quorateRing(EXCLUSION_MS, 1, 3)
+                .inquorateRing(EXCLUSION_MS, 2)
                 .holds();
         linkCut().votes(2, 1, 2).evict3(EXCLUSION_MS, 0).violates(Invariant.MOST_VOTES, Invariant.NO_BYSTANDERS);
     }
@@ -454,8 +462,8 @@ final class SafetyCheckerTest {
     void shouldExcuseStallByLossOnlyWhileTheLossyNodeIsAMember() {
         lossy(LONG_MS).stall(1, STALL_MS + 1).holds();
         lossy(LONG_MS)
-                .ring(0, false, 3)
-                .ring(0, true, 1, 2)
+                .inquorateRing(0, 3)
+                .quorateRing(0, 1, 2)
                 .stall(1, STALL_MS + 1)
                 .violates(Invariant.BOUNDED_STALL);
     }
@@ -478,71 +486,73 @@ final class SafetyCheckerTest {
     void shouldRejectLateViewDuringTotalFault() {
         isolated(LONG_MS)
                 .evict3(EXCLUSION_MS, 0)
-                .ring(2 * EXCLUSION_MS, true, 1, 2)
+                .quorateRing(2 * EXCLUSION_MS, 1, 2)
                 .holds();
         isolated(LONG_MS)
                 .evict3(EXCLUSION_MS, 0)
-                .ring(2 * EXCLUSION_MS + 1, true, 1, 2)
+                .quorateRing(2 * EXCLUSION_MS + 1, 1, 2)
                 .violates(Invariant.VIEWS_SETTLE);
     }
 
     @Test
     void shouldAllowTwoViewsForAnOutage() {
-        final Episode episode = isolated(LONG_MS).evict3(EXCLUSION_MS, 0).ring(EXCLUSION_MS + 1, true, 1, 2);
+        final Episode episode = isolated(LONG_MS).evict3(EXCLUSION_MS, 0).quorateRing(EXCLUSION_MS + 1, 1, 2);
         episode.holds();
-        episode.ring(EXCLUSION_MS + 2, true, 1, 2).violates(Invariant.VIEWS_SETTLE);
+        episode.quorateRing(EXCLUSION_MS + 2, 1, 2).violates(Invariant.VIEWS_SETTLE);
     }
 
     @ParameterizedTest
     @CsvSource({"15000, 4", "6000, 10", "49, 8"})
     void shouldAllowTwoViewsForEachLongBurst(final int burstMs, final int views) {
         final Episode episode = new Episode(FaultKind.BURSTS, LONG_MS, ISOLATED_3, 3).level(burstMs);
-        IntStream.rangeClosed(1, views).forEach(i -> episode.ring(i * TOKEN_MS, true, 1, 2, 3));
+        IntStream.rangeClosed(1, views).forEach(i -> episode.quorateRing(i * TOKEN_MS, 1, 2, 3));
         episode.holds();
-        episode.ring(LONG_MS - 1, true, 1, 2, 3).violates(Invariant.VIEWS_SETTLE);
+        episode.quorateRing(LONG_MS - 1, 1, 2, 3).violates(Invariant.VIEWS_SETTLE);
     }
 
     @Test
     void shouldBoundViewsDuringIntermittentFault() {
         final Episode episode = lossy(LONG_MS);
-        IntStream.rangeClosed(1, SafetyChecker.VIEWS_MAX).forEach(i -> episode.ring(i * TOKEN_MS, true, 1, 2, 3));
+        IntStream.rangeClosed(1, SafetyChecker.VIEWS_MAX).forEach(i -> episode.quorateRing(i * TOKEN_MS, 1, 2, 3));
         episode.holds();
-        episode.ring(LONG_MS - 1, true, 1, 2, 3).violates(Invariant.VIEWS_SETTLE);
+        episode.quorateRing(LONG_MS - 1, 1, 2, 3).violates(Invariant.VIEWS_SETTLE);
     }
 
     @Test
     void shouldRejectAnyViewAfterForgery() {
         new Episode(FaultKind.FORGERY, LONG_MS, List.of()).holds();
         new Episode(FaultKind.FORGERY, LONG_MS, List.of())
-                .ring(1, true, 1, 2, 3)
+                .quorateRing(1, 1, 2, 3)
                 .violates(Invariant.NO_FORGERY);
     }
 
     @Test
     void shouldAllowNoViewUnderReplayOrHandshakeLoss() {
         new Episode(FaultKind.REPLAY, LONG_MS, List.of()).holds();
-        new Episode(FaultKind.REPLAY, LONG_MS, List.of()).ring(1, true, 1, 2, 3).violates(Invariant.NO_REPLAY);
+        new Episode(FaultKind.REPLAY, LONG_MS, List.of())
+                .quorateRing(1, 1, 2, 3)
+                .violates(Invariant.NO_REPLAY);
         new Episode(FaultKind.HANDSHAKE_LOSS, LONG_MS, List.of())
-                .ring(1, true, 1, 2, 3)
+                .quorateRing(1, 1, 2, 3)
                 .violates(Invariant.SESSIONS_PERSIST);
     }
 
     @Test
     void shouldKeepTheQuorumForATokenTimeoutAfterAnExitThatCostsIt() {
-        killed().votes(1, 1, 2).ring(TOKEN_MS, false, 1, 2).merged().holds();
-        killed().votes(1, 1, 2).ring(TOKEN_MS - 1, false, 1, 2).merged().violates(Invariant.HARMLESS_EXIT);
+        killed().votes(1, 1, 2).inquorateRing(TOKEN_MS, 1, 2).merged().holds();
+        killed().votes(1, 1, 2).inquorateRing(TOKEN_MS - 1, 1, 2).merged().violates(Invariant.HARMLESS_EXIT);
         new Episode(FaultKind.SHUTDOWN, LONG_MS, ISOLATED_3, 3)
                 .votes(1, 1, 2)
-                .ring(1, false, 1, 2)
+                .inquorateRing(1, 1, 2)
                 .merged()
                 .holds();
     }
 
     @Test
     void shouldCountTheTokenTimeoutFromTheExitThatCostsTheQuorum() {
-        final IntFunction<Episode> aloneAfter = ms -> killed().ring(50, true, 1, 2)
+        final IntFunction<Episode> aloneAfter = ms -> killed().quorateRing(50, 1, 2)
                 .fault(FaultKind.KILL, 5000, LONG_MS, List.of(new Path(1, 2), new Path(2, 1)), 2)
-                .ring(5000 + ms, false, 1)
+                .inquorateRing(5000 + ms, 1)
                 .merged();
         aloneAfter.apply(TOKEN_MS).holds();
         aloneAfter.apply(TOKEN_MS - 1).violates(Invariant.HARMLESS_EXIT);
@@ -550,8 +560,8 @@ final class SafetyCheckerTest {
 
     @Test
     void shouldBoundFailoverWithDefaultFailureDetection() {
-        killed().ring(SafetyChecker.FAILOVER_MS - 1, true, 1, 2).merged().holds();
-        killed().ring(SafetyChecker.FAILOVER_MS, true, 1, 2).merged().violates(Invariant.FAST_FAILOVER);
-        killed().withTimeoutNode().ring(EXCLUSION_MS, true, 1, 2).merged().holds();
+        killed().quorateRing(SafetyChecker.FAILOVER_MS - 1, 1, 2).merged().holds();
+        killed().quorateRing(SafetyChecker.FAILOVER_MS, 1, 2).merged().violates(Invariant.FAST_FAILOVER);
+        killed().withTimeoutNode().quorateRing(EXCLUSION_MS, 1, 2).merged().holds();
     }
 }

@@ -286,7 +286,7 @@ final class ExitNoticeTest {
             cluster.run(1000);
             cluster.node(3).discardPending();
             notify(cluster, queued, 3);
-            cluster.node(3).resume(true);
+            cluster.node(3).resumeTimersFirst();
             cluster.runUntil(
                     "one ring",
                     3000,

@@ -62,6 +62,14 @@ final class FencingDeadlineTest {
         return cluster;
     }
 
+    private static ScriptedRing busyRing(final int nodes, final int deviceVotes) {
+        return busyRing(nodes, deviceVotes, false);
+    }
+
+    private static ScriptedRing busyMixedRing(final int nodes, final int deviceVotes) {
+        return busyRing(nodes, deviceVotes, true);
+    }
+
     private static int deadlineMs(final ScriptedRing cluster) {
         return timeoutMs(cluster) + cluster.node(1).parameters.consensus();
     }
@@ -93,7 +101,7 @@ final class FencingDeadlineTest {
     /** The quorum is reported only when the synchronisation completes, and node 2 interrupts each one. */
     @Test
     void shouldReportARingOfItsOwnWhenEverySynchronisationIsInterrupted() {
-        try (ScriptedRing cluster = busyRing(5, 0, false)) {
+        try (ScriptedRing cluster = busyRing(5, 0)) {
             final ScriptedNode node = cluster.node(1);
             node.holdsSynchronisation = true;
             cluster.loss = NODES_1_AND_2_CUT_OFF;
@@ -112,7 +120,7 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldWaitForASynchronisationOnlyWithAQuorumDevice(final boolean device) {
-        try (ScriptedRing cluster = busyRing(4, device ? 1 : 0, false)) {
+        try (ScriptedRing cluster = busyRing(4, device ? 1 : 0)) {
             cluster.node(1).holdsSynchronisation = true;
             cluster.loss = NODES_1_AND_2_CUT_OFF;
             cluster.run(3 * deadlineMs(cluster));
@@ -150,7 +158,7 @@ final class FencingDeadlineTest {
     @CsvSource({"3, 0, 0", "4, 0, 1", "4, 1, 2", "3, 2, 2", "6, 1, 1"})
     void shouldWaitBeyondTheDeadlineOnlyIfThePartitionCanBeQuorate(
             final int nodes, final int deviceVotes, final int deadlines) {
-        try (ScriptedRing cluster = busyRing(nodes, deviceVotes, false)) {
+        try (ScriptedRing cluster = busyRing(nodes, deviceVotes)) {
             cluster.loss = NODES_1_AND_2_CUT_OFF.or(hop -> hop.from() == 2 && hop.type() == TotemHeader.COMMIT_TOKEN);
             cluster.run((deadlines == 0 ? 4 : deadlines) * deadlineMs(cluster) - 5);
             assertFalse(hasExpired(cluster.node(1)));
@@ -172,7 +180,7 @@ final class FencingDeadlineTest {
         cluster.runUntil(
                 "the eviction", 2 * timeoutMs(cluster), all -> all.node(2).operational(others));
         cluster.run(resumeAfterMs);
-        node.resume(false);
+        node.resumeFramesFirst();
         return node;
     }
 
@@ -195,7 +203,7 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldLearnOfAnEvictionOnceTheDeviceHasMadeTheOtherNodeQuorate(final boolean hasDeviceDecided) {
-        try (ScriptedRing cluster = busyRing(2, 1, false)) {
+        try (ScriptedRing cluster = busyRing(2, 1)) {
             cluster.node(2).holdsSynchronisation = !hasDeviceDecided;
             final ScriptedNode node = evictNode1(cluster, 100);
             cluster.runUntil("the merge", timeoutMs(cluster), all -> !node.views.isEmpty() && node.operational(1, 2));
@@ -208,7 +216,7 @@ final class FencingDeadlineTest {
     /** Its probes would make the others wait for joins that it does not send. */
     @Test
     void shouldSendNoProbesUntilItHasReportedItsOwnRing() {
-        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+        try (ScriptedRing cluster = busyRing(3, 0)) {
             final ScriptedNode node = evictNode1(cluster);
             cluster.runUntil("a ring of one", 2 * deadlineMs(cluster), all -> node.operational(1));
             final int from = cluster.wire.size();
@@ -236,7 +244,7 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldNotMistakeAnEarlierQuorumOfOtherNodesForAnEviction(final boolean node4Restarts) {
-        try (ScriptedRing cluster = busyRing(4, 1, false)) {
+        try (ScriptedRing cluster = busyRing(4, 1)) {
             cluster.loss = NODES_1_AND_2_CUT_OFF;
             cluster.run(deadlineMs(cluster));
             cluster.node(1).ring.forceGather();
@@ -257,7 +265,7 @@ final class FencingDeadlineTest {
     /** Nodes 1 and 2 have installed a ring of their own, but have not reported its quorum, when the majority restarts. */
     @Test
     void shouldLearnOfAnEvictionFromNodesThatAreNoLongerMembers() {
-        try (ScriptedRing cluster = busyRing(5, 0, false)) {
+        try (ScriptedRing cluster = busyRing(5, 0)) {
             final ScriptedNode node = cluster.node(1);
             node.holdsSynchronisation = true;
             IntStream.of(3, 4, 5).forEach(id -> cluster.node(id).leave());
@@ -274,7 +282,7 @@ final class FencingDeadlineTest {
     /** Both sides install the same ring sequence number. The joins of the majority must not make node 1 wait for it. */
     @Test
     void shouldLearnOfAnEvictionFromARingWithTheSameNumber() {
-        try (ScriptedRing cluster = busyRing(5, 0, false)) {
+        try (ScriptedRing cluster = busyRing(5, 0)) {
             final ScriptedNode node = cluster.node(1);
             node.holdsSynchronisation = true;
             cluster.loss = NODES_1_AND_2_CUT_OFF;
@@ -289,7 +297,7 @@ final class FencingDeadlineTest {
     /** The second consensus timeout would expire at the deadline. */
     @Test
     void shouldKeepAMixedMinorityTogetherThatLosesAnotherMember() {
-        try (ScriptedRing cluster = busyRing(5, 0, true)) {
+        try (ScriptedRing cluster = busyMixedRing(5, 0)) {
             cluster.loss = hop -> hop.from() > 3 || hop.to().id > 3;
             cluster.run(cluster.node(1).parameters.token() + 200);
             cluster.loss = hop -> hop.from() > 2 || hop.to().id > 2;
@@ -326,7 +334,7 @@ final class FencingDeadlineTest {
     /** In a {@code two_node} cluster each node is quorate alone, so the survivor may be fencing this one. */
     @Test
     void shouldReportAnEvictionEvenIfItIsQuorateAlone() {
-        try (ScriptedRing cluster = busyRing(2, 0, false)) {
+        try (ScriptedRing cluster = busyRing(2, 0)) {
             cluster.node(1).ring.updateQuorumRule(partition -> partition.length > 0 ? UNCHANGED : LOST);
             final ScriptedNode node = evictNode1(cluster);
             cluster.runUntil("a ring of one", deadlineMs(cluster), all -> hasExpired(node));
@@ -335,7 +343,7 @@ final class FencingDeadlineTest {
 
     @Test
     void shouldIgnoreAnEvictionIfItHasNoQuorumToLose() {
-        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+        try (ScriptedRing cluster = busyRing(3, 0)) {
             cluster.node(1).ring.updateQuorumRule(QuorumRule.NONE);
             final ScriptedNode node = evictNode1(cluster);
             cluster.run(3 * deadlineMs(cluster));
@@ -348,7 +356,7 @@ final class FencingDeadlineTest {
     @CsvSource({"3, 0, 1", "2, 1, 2"})
     void shouldContinueAloneAfterAnEvictionIfNoMergeCommits(
             final int nodes, final int deviceVotes, final int deadlines) {
-        try (ScriptedRing cluster = busyRing(nodes, deviceVotes, false)) {
+        try (ScriptedRing cluster = busyRing(nodes, deviceVotes)) {
             final ScriptedNode node = evictNode1(cluster);
             cluster.loss = hop -> hop.type() == TotemHeader.COMMIT_TOKEN && hop.to().id == 1 && hop.from() != 1;
             cluster.runUntil("a ring of one", deadlines * deadlineMs(cluster) + 100, all -> node.operational(1));
@@ -358,7 +366,7 @@ final class FencingDeadlineTest {
     /** Nodes 2, 3 and 4 have evicted node 1, which hears only two of them. */
     @Test
     void shouldLearnOfAnEvictionFromAPartOfTheQuorum() {
-        try (ScriptedRing cluster = busyRing(5, 0, false)) {
+        try (ScriptedRing cluster = busyRing(5, 0)) {
             final ScriptedNode node = cluster.node(1);
             final Predicate<ScriptedRing.Hop> node4CutOff = hop -> hop.from() == 4 || hop.to().id == 4;
             cluster.node(5).kill();
@@ -372,7 +380,7 @@ final class FencingDeadlineTest {
             // The others relay the advertisement of node 4 until it is silent.
             cluster.run(node.parameters.consensus() / 2);
             cluster.loss = node4CutOff;
-            node.resume(false);
+            node.resumeFramesFirst();
             cluster.runUntil("a ring of one", node.parameters.consensus() * 9 / 8, all -> hasExpired(node));
         }
     }
@@ -428,7 +436,7 @@ final class FencingDeadlineTest {
     private static boolean reportsLoss(final ScriptedRing cluster, final int[] merged, final int... resumed) {
         final ScriptedNode node = cluster.node(1);
         cluster.loss = hop -> false;
-        IntStream.of(resumed).forEach(id -> cluster.node(id).resume(false));
+        IntStream.of(resumed).forEach(id -> cluster.node(id).resumeFramesFirst());
         cluster.runUntil(
                 "the merge",
                 2 * deadlineMs(cluster),
@@ -440,7 +448,7 @@ final class FencingDeadlineTest {
     /** Node 3 alone later makes a quorum with the nodes that it has evicted. */
     @Test
     void shouldReportTheLossWhenMergingWithAnyNodeThatHasEvictedIt() {
-        try (ScriptedRing cluster = busyRing(5, 0, false)) {
+        try (ScriptedRing cluster = busyRing(5, 0)) {
             sendUnconfirmed(cluster);
             pauseBehindACut(cluster, 1, 2);
             cluster.runUntil(
@@ -458,7 +466,7 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldKeepTheQuorumIfTheEvictorHasRestarted(final boolean asCorosync) {
-        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+        try (ScriptedRing cluster = busyRing(3, 0)) {
             sendUnconfirmed(cluster);
             pauseBehindACut(cluster, 1);
             cluster.run(deadlineMs(cluster));
@@ -478,7 +486,7 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 40, 80})
     void shouldKeepTheQuorumWithARestartedNodeAfterAnyPause(final int percentOfTimeout) {
-        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+        try (ScriptedRing cluster = busyRing(3, 0)) {
             sendUnconfirmed(cluster);
             cluster.node(2).kill();
             cluster.node(3).kill();
@@ -494,7 +502,7 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldReportTheLossIfAMergeInterruptsItsOwnRing(final boolean hasSent) {
-        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+        try (ScriptedRing cluster = busyRing(3, 0)) {
             final ScriptedNode node = cluster.node(1);
             node.holdsSynchronisation = true;
             if (hasSent) {
@@ -514,7 +522,7 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @CsvSource({"2, false", "3, true"})
     void shouldReportTheLossOnlyIfTheDepartedMembersAreAQuorum(final int nodes, final boolean reports) {
-        try (ScriptedRing cluster = busyRing(nodes, 0, false)) {
+        try (ScriptedRing cluster = busyRing(nodes, 0)) {
             sendUnconfirmed(cluster);
             cluster.node(1).pause();
             cluster.nodes.subList(1, nodes).forEach(node -> node.ring.updateQuorumRule(QuorumRule.NONE));
@@ -528,7 +536,7 @@ final class FencingDeadlineTest {
     /** Neither node is a quorum, but their clients must not both complete a write that the other lacks. */
     @Test
     void shouldYieldToANodeThatComesStraightFromTheSameRing() {
-        try (ScriptedRing cluster = busyRing(2, 0, false)) {
+        try (ScriptedRing cluster = busyRing(2, 0)) {
             final ScriptedNode node = cluster.node(1);
             node.holdsSynchronisation = true;
             sendUnconfirmed(cluster);
@@ -543,7 +551,7 @@ final class FencingDeadlineTest {
     /** A ring of node 1 alone would compete with node 2 for the device's vote. */
     @Test
     void shouldMergeAtOnceWithAQuorumDevice() {
-        try (ScriptedRing cluster = busyRing(2, 1, false)) {
+        try (ScriptedRing cluster = busyRing(2, 1)) {
             sendUnconfirmed(cluster);
             pauseBehindACut(cluster, 1);
             cluster.runUntil(
@@ -558,7 +566,7 @@ final class FencingDeadlineTest {
     /** An administrator has made node 3 quorate alone, while nodes 1 and 2 were suspended. */
     @Test
     void shouldMergeAtOnceIfAQuorumHasStayedWithIt() {
-        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+        try (ScriptedRing cluster = busyRing(3, 0)) {
             sendUnconfirmed(cluster);
             pauseBehindACut(cluster, 1, 2);
             cluster.run(deadlineMs(cluster));
@@ -571,7 +579,7 @@ final class FencingDeadlineTest {
     /** As in C corosync, the representative passes a held token on, and sends when it returns. */
     @Test
     void shouldSendNothingWithAHeldTokenInAMixedRing() {
-        try (ScriptedRing cluster = busyRing(3, 0, true)) {
+        try (ScriptedRing cluster = busyMixedRing(3, 0)) {
             cluster.run(200);
             final int from = cluster.wire.size();
             sendUnconfirmed(cluster);
@@ -581,13 +589,13 @@ final class FencingDeadlineTest {
 
     @Test
     void shouldKeepTheQuorumWhenAllHostsAreSuspendedAcrossTheDeadline() {
-        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+        try (ScriptedRing cluster = busyRing(3, 0)) {
             cluster.loss = hop -> true;
             cluster.run(cluster.node(1).parameters.token() + 100);
             cluster.nodes.forEach(ScriptedNode::pause);
             cluster.run(2 * deadlineMs(cluster));
             cluster.loss = hop -> false;
-            cluster.nodes.forEach(node -> node.resume(true));
+            cluster.nodes.forEach(node -> node.resumeTimersFirst());
             cluster.run(deadlineMs(cluster));
             cluster.nodes.forEach(node -> assertEquals(
                     List.of(List.of(1, 2, 3)),
@@ -598,7 +606,7 @@ final class FencingDeadlineTest {
     /** Link state alone would try forever: it sees no fault, and each attempt ends in the commit state. */
     @Test
     void shouldNotRestartTheLinkStateTimeoutWhenACommitIsAborted() {
-        try (ScriptedRing cluster = busyRing(3, 0, false)) {
+        try (ScriptedRing cluster = busyRing(3, 0)) {
             cluster.loss = hop -> hop.type() == TotemHeader.COMMIT_TOKEN || hop.type() == TotemHeader.ORF_TOKEN;
             cluster.run(2 * cluster.node(1).parameters.token() + 2 * timeoutMs(cluster));
             assertEquals(0, cluster.sent(0, TotemHeader.JOIN).getLast().join().capabilities);

@@ -78,6 +78,14 @@ final class LatencyTest {
                         .toList());
     }
 
+    private static Latencies measure(final ScriptedRing cluster, final int perSecond) {
+        return measure(cluster, perSecond, false);
+    }
+
+    private static Latencies measureSafe(final ScriptedRing cluster, final int perSecond) {
+        return measure(cluster, perSecond, true);
+    }
+
     private static void lose(final ScriptedRing cluster, final double percent) {
         final Random random = new Random(2);
         cluster.loss = hop -> random.nextDouble() * 100 < percent;
@@ -102,7 +110,7 @@ final class LatencyTest {
             final int nodes, final int delayUs, final double percent, final int perSecond, final int p99Us) {
         try (ScriptedRing cluster = ring(nodes, delayUs)) {
             lose(cluster, percent);
-            assertAtMost(p99Us, measure(cluster, perSecond, false).all, 99);
+            assertAtMost(p99Us, measure(cluster, perSecond).all, 99);
         }
     }
 
@@ -113,14 +121,14 @@ final class LatencyTest {
             final Random random = new Random(2);
             cluster.loss = hop -> hop.from() != 1 && hop.type() == TotemHeader.ORF_TOKEN && random.nextInt(100) < 15;
 
-            assertAtMost(10_000, measure(cluster, 50, false).all, 50);
+            assertAtMost(10_000, measure(cluster, 50).all, 50);
         }
     }
 
     @Test
     void shouldStayFastWhileTheRingAlternatesBetweenBothOrderings() {
         try (ScriptedRing cluster = ring(8, 100)) {
-            assertAtMost(1200, measure(cluster, 5000, false).all, 99);
+            assertAtMost(1200, measure(cluster, 5000).all, 99);
         }
     }
 
@@ -159,7 +167,7 @@ final class LatencyTest {
             final Random random = new Random(2);
             cluster.loss = hop ->
                     hop.from() != corosyncNode && hop.type() == TotemHeader.ORF_TOKEN && random.nextInt(100) == 0;
-            assertAtMost(150_000, measure(cluster, 50, false).all, 99);
+            assertAtMost(150_000, measure(cluster, 50).all, 99);
         }
     }
 
@@ -169,7 +177,7 @@ final class LatencyTest {
     void shouldDeliverWithinFiveHopsWhateverTheRingSize(
             final int nodes, final int delayUs, final int perSecond, final long hops) {
         try (ScriptedRing cluster = ring(nodes, delayUs)) {
-            assertAtMost(hops * delayUs, measure(cluster, perSecond, false).all, 50);
+            assertAtMost(hops * delayUs, measure(cluster, perSecond).all, 50);
         }
     }
 
@@ -177,10 +185,10 @@ final class LatencyTest {
     void shouldKeepOneOrderOfSafeMessagesWithReservationsAndLoss() {
         try (ScriptedRing cluster = ring(8, 100)) {
             lose(cluster, 10);
-            measure(cluster, 1000, true);
+            measureSafe(cluster, 1000);
             lose(cluster, 1);
             cluster.nodes.forEach(ScriptedNode::takeEvents);
-            measure(cluster, 100, true);
+            measureSafe(cluster, 100);
             assertTrue(cluster.node(1).statistic("engine.reserved_frames") > 0);
         }
     }
@@ -199,7 +207,7 @@ final class LatencyTest {
     void shouldLearnALongerRotationTime() {
         try (ScriptedRing cluster = ring(3, 100)) {
             cluster.latencyNs = 5000 * US;
-            measure(cluster, 50, false);
+            measure(cluster, 50);
             final ScriptedNode node = cluster.node(1);
             assertTrue(
                     node.statistic("engine.token_early_retransmits") < 100,
@@ -238,7 +246,7 @@ final class LatencyTest {
                     busyUntilNs.set(Math.max(busyUntilNs.get(), cluster.nowNs()) + bits * 1_000_000_000 / 64_000);
                     return busyUntilNs.get() - cluster.nowNs();
                 };
-                p90.add(Latencies.percentile(measure(cluster, perSecond, false).all, 90));
+                p90.add(Latencies.percentile(measure(cluster, perSecond).all, 90));
             }
         }
         assertTrue(p90.getLast() < ratio * p90.getFirst(), p90::toString);

@@ -410,7 +410,7 @@ final class LinkStateTest {
             node.start();
             node.pause();
             cluster.run(100);
-            node.resume(true);
+            node.resumeTimersFirst();
             awaitOneRing(cluster, 1000);
             assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
         }
@@ -457,7 +457,7 @@ final class LinkStateTest {
             cluster.run(MINUTE);
             cluster.loss = hop -> false;
             for (final ScriptedNode node : cluster.nodes) {
-                node.resume(true);
+                node.resumeTimersFirst();
                 cluster.run(duringGather ? 50 : 500);
             }
             cluster.run(MINUTE);
@@ -474,7 +474,7 @@ final class LinkStateTest {
             cluster.nodes.forEach(ScriptedNode::pause);
             cluster.run(MINUTE);
             cluster.loss = cut("1-3 3-1");
-            cluster.nodes.forEach(node -> node.resume(true));
+            cluster.nodes.forEach(node -> node.resumeTimersFirst());
             cluster.run(MINUTE);
             assertViews(cluster, 2, "2 3");
         }
@@ -523,7 +523,7 @@ final class LinkStateTest {
             cluster.run(5000);
             cluster.node(3).pause();
             cluster.run(1500);
-            cluster.node(3).resume(true);
+            cluster.node(3).resumeTimersFirst();
             cluster.runUntil(
                     "a ring of one",
                     timeoutMs(cluster) - 6500 + SLACK_MS,
@@ -590,7 +590,7 @@ final class LinkStateTest {
         for (int ms = 0; ms < totalMs; ms += pauseMs + runMs) {
             cluster.node(nodeId).pause();
             cluster.run(pauseMs);
-            cluster.node(nodeId).resume(true);
+            cluster.node(nodeId).resumeTimersFirst();
             cluster.run(runMs);
         }
     }
@@ -603,9 +603,9 @@ final class LinkStateTest {
             cluster.node(1).pause();
             cluster.node(2).pause();
             cluster.run(timeoutMs(cluster));
-            cluster.node(1).resume(true);
+            cluster.node(1).resumeTimersFirst();
             cluster.run(2000);
-            cluster.node(2).resume(true);
+            cluster.node(2).resumeTimersFirst();
             cluster.run(MINUTE);
             assertViews(cluster, 1, "1 2");
             assertViews(cluster, 2, "1 2");
@@ -664,7 +664,7 @@ final class LinkStateTest {
         try (ScriptedRing cluster = ring(2)) {
             cluster.node(2).pause();
             cluster.run(2 * timeoutMs(cluster));
-            cluster.node(2).resume(true);
+            cluster.node(2).resumeTimersFirst();
             awaitOneRing(cluster, 1000);
             assertViews(cluster, 2, "1 2");
         }
@@ -680,7 +680,7 @@ final class LinkStateTest {
             cluster.loss = cut("1-2 2-1");
             cluster.node(1).pause();
             cluster.run(timeoutMs(cluster) - 1000);
-            cluster.node(1).resume(false);
+            cluster.node(1).resumeFramesFirst();
             cluster.run(3000);
             assertEquals(List.of(2, 3), cluster.node(2).views.getFirst().members());
         }
@@ -811,13 +811,13 @@ final class LinkStateTest {
             cluster.nodes.forEach(ScriptedNode::pause);
             cluster.run(10_000);
             cluster.loss = hop -> false;
-            cluster.node(1).resume(true);
+            cluster.node(1).resumeTimersFirst();
             cluster.run(30);
             cluster.node(1).pause();
             cluster.run(10_000);
-            cluster.node(1).resume(true);
+            cluster.node(1).resumeTimersFirst();
             cluster.run(50);
-            cluster.node(2).resume(true);
+            cluster.node(2).resumeTimersFirst();
             cluster.run(MINUTE);
             assertViews(cluster, 1, "1 2");
         }
@@ -833,8 +833,8 @@ final class LinkStateTest {
             cluster.node(1).pause();
             cluster.node(2).pause();
             cluster.run(20_000);
-            cluster.node(1).resume(true);
-            cluster.node(2).resume(true);
+            cluster.node(1).resumeTimersFirst();
+            cluster.node(2).resumeTimersFirst();
             cluster.run(MINUTE);
             assertViews(cluster, 1, "1 2 3 4");
         }

@@ -59,7 +59,7 @@ final class MembershipChangeTest {
                             || all.node(2).ring.state() == RingState.GATHER);
             cluster.node(3).pause();
             cluster.run(20);
-            cluster.node(3).resume(true);
+            cluster.node(3).resumeTimersFirst();
             cluster.run(100);
             cluster.loss = hop -> hop.from() == 3 || hop.from() == 2 && hop.to().id == 3;
             cluster.runUntil("a ring of two", 5000, all -> all.node(1).operational(1, 2));
@@ -463,7 +463,7 @@ final class MembershipChangeTest {
         try (ScriptedRing cluster = ring(3)) {
             cluster.node(2).pause();
             cluster.run(1500);
-            cluster.node(2).resume(true);
+            cluster.node(2).resumeTimersFirst();
             cluster.run(5000);
             assertTrue(cluster.nodes.stream().allMatch(node -> node.operational(1, 2, 3) && node.tokensLost.isEmpty()));
             assertEquals(0, cluster.node(2).pauses);

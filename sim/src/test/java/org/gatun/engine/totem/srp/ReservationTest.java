@@ -487,7 +487,7 @@ final class ReservationTest {
             node.discardPending();
             final int from = cluster.wire.size();
             node.send(new int[count]);
-            node.resume(true);
+            node.resumeTimersFirst();
             assertTrue(
                     cluster.sent(from, TotemHeader.MCAST).stream().allMatch(sent -> ScriptedRing.isSkip(sent.bytes())));
         }
@@ -505,7 +505,7 @@ final class ReservationTest {
             cluster.loss = hop -> hop.from() == 2 || hop.to() == node;
             cluster.run(20_000);
             node.send(0);
-            node.resume(false);
+            node.resumeFramesFirst();
             cluster.run(1);
             assertFalse(node.events.contains("2:0"));
         }
@@ -622,7 +622,7 @@ final class ReservationTest {
             cluster.node(3).pause();
             cluster.node(2).send(++messages);
             cluster.run(500);
-            cluster.node(3).resume(false);
+            cluster.node(3).resumeFramesFirst();
             cluster.run(100);
             final int[] frames = {0};
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 3 && frames[0]++ == 0;

@@ -189,7 +189,7 @@ final class SafeDeliveryTest {
         cluster.node(2).pause();
         cluster.run(1);
         cluster.node(2).discardPending();
-        cluster.node(2).resume(false);
+        cluster.node(2).resumeFramesFirst();
     }
 
     /**
@@ -244,7 +244,7 @@ final class SafeDeliveryTest {
         try (ScriptedRing cluster = ring(5, 0)) {
             deliverAfterGap(cluster, losesMessages);
             cluster.node(5).discardPending();
-            cluster.node(5).resume(true);
+            cluster.node(5).resumeTimersFirst();
             cluster.runUntil(
                     "one ring",
                     40_000,

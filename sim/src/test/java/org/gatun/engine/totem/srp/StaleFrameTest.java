@@ -60,6 +60,10 @@ final class StaleFrameTest {
         cluster.nodes.forEach(node -> node.views.clear());
     }
 
+    private void recordMixed() {
+        record(true);
+    }
+
     private List<Sent> recorded(final Predicate<Sent> filter) {
         final List<Sent> frames = recording.stream().filter(filter).toList();
         assertFalse(frames.isEmpty());
@@ -109,7 +113,7 @@ final class StaleFrameTest {
     @ParameterizedTest
     @EnumSource(RingState.class)
     void shouldKeepAllMembersWhenEverythingIsReplayed(final RingState state) {
-        record(true);
+        recordMixed();
         gatherUntil(state);
         replay(recording);
         cluster.run(2 * timeoutMs(cluster));
@@ -123,7 +127,7 @@ final class StaleFrameTest {
         cluster.node(3).pause();
         gatherUntil(RingState.GATHER);
         replayFor(200, recorded(LEAVE));
-        cluster.node(3).resume(false);
+        cluster.node(3).resumeFramesFirst();
         cluster.run(2 * timeoutMs(cluster));
         assertOnlyView(ALL, ALL);
     }
@@ -131,7 +135,7 @@ final class StaleFrameTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void shouldIgnoreAStaleFailedListInGather(final int failed) {
-        record(true);
+        recordMixed();
         gatherUntil(RingState.GATHER);
         replayFor(2 * timeoutMs(cluster), recorded(joinFailing(failed)));
         assertOnlyView(ALL, ALL);
@@ -140,7 +144,7 @@ final class StaleFrameTest {
     @ParameterizedTest
     @ValueSource(ints = {TotemHeader.MCAST, TotemHeader.MERGE_DETECT})
     void shouldNotGatherForStaleFramesWhileTheTokenRotates(final int type) {
-        record(true);
+        recordMixed();
         cluster.node(1).gathers.clear();
         replayFor(2000, recorded(sent -> sent.type() == type));
         assertEquals(List.of(), cluster.node(1).gathers);
@@ -149,7 +153,7 @@ final class StaleFrameTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void shouldNotGatherForOneStaleFrameWhileTheTokenIsParked(final int receiver) {
-        record(true);
+        recordMixed();
         cluster.run(2000);
         cluster.node(receiver).gathers.clear();
         cluster.node(receiver)
@@ -162,7 +166,7 @@ final class StaleFrameTest {
 
     @Test
     void shouldNotGatherForTheLeaveOfANodeThatHasLeft() {
-        record(true);
+        recordMixed();
         cluster.node(3).leave();
         final Sent leave = cluster.wire.getLast();
         assertTrue(LEAVE.test(leave));
@@ -174,7 +178,7 @@ final class StaleFrameTest {
 
     @Test
     void shouldEvictOnlyTheCrashedNodeWhenItsFailedListsAreReplayed() {
-        record(true);
+        recordMixed();
         cluster.node(3).kill();
         replayFor(timeoutMs(cluster) + 200, recorded(joinFailing(2)));
         assertOnlyView(SURVIVORS, SURVIVORS);
@@ -183,7 +187,7 @@ final class StaleFrameTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldInstallARingThoughReplayedJoinsAgreeForANodeThatIsDown(final boolean isMember) {
-        record(true);
+        recordMixed();
         cluster.node(3).kill();
         if (!isMember) {
             cluster.run(2 * timeoutMs(cluster));
@@ -197,7 +201,7 @@ final class StaleFrameTest {
 
     @Test
     void shouldFollowAMemberThatHasAcceptedAStaleLeave() {
-        record(true);
+        recordMixed();
         cluster.node(3).pause();
         gatherUntil(RingState.GATHER);
         final Sent stale = recorded(LEAVE).getFirst();
@@ -238,7 +242,7 @@ final class StaleFrameTest {
 
     @Test
     void shouldAdmitAFormerMemberWithALowRingSeqAfterItsJoinsWereReplayed() {
-        record(true);
+        recordMixed();
         cluster.node(3).kill();
         replayFor(
                 4 * timeoutMs(cluster),
@@ -252,7 +256,7 @@ final class StaleFrameTest {
 
     @Test
     void shouldKeepAMemberWithALowRingSeqWhileAnotherTimesOut() {
-        record(true);
+        recordMixed();
         cluster.node(2).kill();
         restartWithRingSeq(3, 0);
         cluster.run(timeoutMs(cluster));
@@ -262,7 +266,7 @@ final class StaleFrameTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldYieldAtOnceIfACurrentJoinConfirmsAStaleOneThatFailsThisNode(final boolean staleFirst) {
-        record(true);
+        recordMixed();
         final Sent stale = recorded(joinFailing(1)).getFirst();
         final byte[] current = new byte[JoinMessage.LENGTH_MAX];
         final int length = JoinMessage.encode(
@@ -282,7 +286,7 @@ final class StaleFrameTest {
 
     @Test
     void shouldAcceptTheLeaveOfAMemberThatMissedACommitToken() {
-        record(true);
+        recordMixed();
         cluster.loss = hop -> hop.type() == TotemHeader.COMMIT_TOKEN && hop.to().id == 3;
         gatherUntil(RingState.COMMIT);
         cluster.node(3).pause();

@@ -195,7 +195,7 @@ final class UniformDeliveryTest {
         cluster.node(2).pause();
         cluster.run(1);
         cluster.node(2).discardPending();
-        cluster.node(2).resume(true);
+        cluster.node(2).resumeTimersFirst();
         assertEquals(RingState.RECOVERY, cluster.node(2).ring.state());
         assertEquals(6, messages(cluster.node(1)).size());
         assertEquals(-1, cluster.node(1).firstHeldEvent);
