@@ -56,21 +56,29 @@ record PacemakerPlan(
      * @param faulty   the number of nodes that fail
      * @param hasSpare whether the other nodes are quorate without the faulty ones, and those not by themselves
      */
-    private record Shape(Quorum quorum, int size, int down, int faulty, boolean hasSpare) {}
+    private record Shape(Quorum quorum, int size, int down, int faulty, boolean hasSpare) {
+        static Shape withSpare(final Quorum quorum, final int size, final int down, final int faulty) {
+            return new Shape(quorum, size, down, faulty, true);
+        }
+
+        static Shape withoutSpare(final Quorum quorum, final int size, final int down, final int faulty) {
+            return new Shape(quorum, size, down, faulty, false);
+        }
+    }
 
     /** Any change to this list changes the meaning of all seeds. */
     private static final List<Shape> SHAPES = List.of(
-            new Shape(Quorum.MAJORITY, 3, 0, 1, true),
-            new Shape(Quorum.MAJORITY, 3, 0, 2, false),
-            new Shape(Quorum.MAJORITY, 3, 1, 1, false),
-            new Shape(Quorum.MAJORITY, 4, 0, 2, false),
-            new Shape(Quorum.MAJORITY, 4, 1, 1, false),
-            new Shape(Quorum.MAJORITY, 5, 1, 1, true),
-            new Shape(Quorum.MAJORITY, 5, 2, 1, false),
-            new Shape(Quorum.TWO_NODE, 2, 0, 1, false),
-            new Shape(Quorum.AUTO_TIE_BREAKER, 4, 1, 1, false),
-            new Shape(Quorum.DEVICE, 2, 0, 1, true),
-            new Shape(Quorum.DEVICE, 4, 1, 1, true));
+            Shape.withSpare(Quorum.MAJORITY, 3, 0, 1),
+            Shape.withoutSpare(Quorum.MAJORITY, 3, 0, 2),
+            Shape.withoutSpare(Quorum.MAJORITY, 3, 1, 1),
+            Shape.withoutSpare(Quorum.MAJORITY, 4, 0, 2),
+            Shape.withoutSpare(Quorum.MAJORITY, 4, 1, 1),
+            Shape.withSpare(Quorum.MAJORITY, 5, 1, 1),
+            Shape.withoutSpare(Quorum.MAJORITY, 5, 2, 1),
+            Shape.withoutSpare(Quorum.TWO_NODE, 2, 0, 1),
+            Shape.withoutSpare(Quorum.AUTO_TIE_BREAKER, 4, 1, 1),
+            Shape.withSpare(Quorum.DEVICE, 2, 0, 1),
+            Shape.withSpare(Quorum.DEVICE, 4, 1, 1));
 
     /**
      * Generates two episodes that give pacemaker no reason to act against a healthy node. Nodes whose votes are needed

@@ -1,23 +1,28 @@
 package org.gatun.test.engines;
 
+import static java.net.StandardProtocolFamily.INET;
+import static java.net.StandardProtocolFamily.INET6;
+
+import java.net.ProtocolFamily;
+
 /** The transport and IP version of a test cluster. */
 public enum ClusterTransport {
-    UDPU_IPV4("udpu", false),
-    UDPU_IPV6("udpu", true),
-    UDP_MULTICAST_IPV4("udp", false),
-    UDP_MULTICAST_IPV6("udp", true),
-    UDP_BROADCAST("udp", false),
-    KNET_IPV4("knet", false),
-    KNET_IPV6("knet", true),
+    UDPU_IPV4("udpu", INET),
+    UDPU_IPV6("udpu", INET6),
+    UDP_MULTICAST_IPV4("udp", INET),
+    UDP_MULTICAST_IPV6("udp", INET6),
+    UDP_BROADCAST("udp", INET),
+    KNET_IPV4("knet", INET),
+    KNET_IPV6("knet", INET6),
     /** Link 0 over IPv4, link 1 over IPv6. */
-    KNET_TWO_LINKS("knet", false);
+    KNET_TWO_LINKS("knet", INET);
 
     private final String configValue;
-    private final boolean ipv6;
+    private final ProtocolFamily family;
 
-    ClusterTransport(final String configValue, final boolean ipv6) {
+    ClusterTransport(final String configValue, final ProtocolFamily family) {
         this.configValue = configValue;
-        this.ipv6 = ipv6;
+        this.family = family;
     }
 
     /** Returns the value of {@code totem.transport}. */
@@ -26,6 +31,6 @@ public enum ClusterTransport {
     }
 
     boolean isIpv6() {
-        return ipv6;
+        return family == INET6;
     }
 }

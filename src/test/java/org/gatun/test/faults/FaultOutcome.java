@@ -2,29 +2,34 @@ package org.gatun.test.faults;
 
 /** How the engine reacted to an injected fault. */
 enum FaultOutcome {
-    NOT_TRIGGERED("not triggered", true),
-    CONTINUED("continued", true),
-    CLIENT_DISCONNECTED("continued, but disconnected a client", true),
-    RING_LEFT("left the ring and rejoined", true),
-    REFUSED_TO_START("did not start, and logged the reason", true),
-    EXITED("EXITED", false),
-    EXITED_SILENTLY("EXITED SILENTLY", false),
-    NEVER_REJOINED("DID NOT REJOIN", false),
-    HANGS("DID NOT EXIT", false),
-    LOST_MESSAGES("LOST MESSAGES", false),
-    BROKE_OTHER_NODES("BROKE THE OTHER NODES' RING", false),
-    FLOODED_LOG("FLOODED THE LOG", false);
+    NOT_TRIGGERED("not triggered", Verdict.GOOD),
+    CONTINUED("continued", Verdict.GOOD),
+    CLIENT_DISCONNECTED("continued, but disconnected a client", Verdict.GOOD),
+    RING_LEFT("left the ring and rejoined", Verdict.GOOD),
+    REFUSED_TO_START("did not start, and logged the reason", Verdict.GOOD),
+    EXITED("EXITED", Verdict.BAD),
+    EXITED_SILENTLY("EXITED SILENTLY", Verdict.BAD),
+    NEVER_REJOINED("DID NOT REJOIN", Verdict.BAD),
+    HANGS("DID NOT EXIT", Verdict.BAD),
+    LOST_MESSAGES("LOST MESSAGES", Verdict.BAD),
+    BROKE_OTHER_NODES("BROKE THE OTHER NODES' RING", Verdict.BAD),
+    FLOODED_LOG("FLOODED THE LOG", Verdict.BAD);
+
+    private enum Verdict {
+        GOOD,
+        BAD
+    }
 
     private final String description;
-    private final boolean isGood;
+    private final Verdict verdict;
 
-    FaultOutcome(final String description, final boolean isGood) {
+    FaultOutcome(final String description, final Verdict verdict) {
         this.description = description;
-        this.isGood = isGood;
+        this.verdict = verdict;
     }
 
     boolean isGood() {
-        return isGood;
+        return verdict == Verdict.GOOD;
     }
 
     @Override

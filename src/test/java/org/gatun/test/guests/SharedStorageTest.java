@@ -69,6 +69,11 @@ class SharedStorageTest {
     /** The minimum number of increments by each node at the end of a step. */
     private static final int INCREMENTS = 3;
 
+    private static final boolean RESETS_NODE_2 = true;
+    private static final boolean NO_RESET = false;
+    private static final boolean TO_GATUN = true;
+    private static final boolean TO_COROSYNC = false;
+
     private final List<QemuGuest> boots = new ArrayList<>();
 
     @AutoClose
@@ -106,9 +111,9 @@ class SharedStorageTest {
     @Test
     @Order(1)
     void shouldRefuseToSwitchUnderActiveLockspacesAndThenSwitchFirstNode() throws Throwable {
-        step(1, false, () -> {
+        step(1, NO_RESET, () -> {
             assertSwitchIsRefused(node1, "gatun switch --force", "lockspace");
-            switchEngine(node1, node2, true);
+            switchEngine(node1, node2, TO_GATUN);
         });
     }
 
@@ -116,20 +121,20 @@ class SharedStorageTest {
     @Test
     @Order(2)
     void shouldRecoverOnlyAfterFencingWhenCableIsPulledInMixedRing() throws Throwable {
-        step(2, true, () -> assertRecoveryWaitsForFencing(QemuGuest::pullCable));
+        step(2, RESETS_NODE_2, () -> assertRecoveryWaitsForFencing(QemuGuest::pullCable));
     }
 
     @Test
     @Order(3)
     void shouldSwitchSecondNode() throws Throwable {
-        step(3, false, () -> switchEngine(node2, node1, true));
+        step(3, NO_RESET, () -> switchEngine(node2, node1, TO_GATUN));
     }
 
     /** Node 1 excludes node 2 at once, while node 2's kernel still has the file system mounted. */
     @Test
     @Order(4)
     void shouldRecoverOnlyAfterFencingWhenEngineIsKilled() throws Throwable {
-        step(4, true, () -> {
+        step(4, RESETS_NODE_2, () -> {
             assertRecoveryWaitsForFencing(victim -> victim.run("kill -KILL " + ENGINE_PID));
             assertEngine(node2, true);
         });
@@ -138,13 +143,13 @@ class SharedStorageTest {
     @Test
     @Order(5)
     void shouldSwitchBothNodesBack() throws Throwable {
-        step(5, false, () -> {
+        step(5, NO_RESET, () -> {
             assertSwitchIsRefused(node1, "gatun switch --back", "lockspace");
-            switchEngine(node1, node2, false);
+            switchEngine(node1, node2, TO_COROSYNC);
             node1.run("crm_attribute -n maintenance-mode -v true");
             assertSwitchIsRefused(node2, "gatun switch --back", "maintenance mode");
             node1.run("crm_attribute -n maintenance-mode -D");
-            switchEngine(node2, node1, false);
+            switchEngine(node2, node1, TO_COROSYNC);
         });
         runOnAll(STOP_STORAGE, node1, node2);
         node1.run("fsck.gfs2 -n /dev/vdd");

@@ -101,10 +101,17 @@ class TestClusterTest {
         return cluster.connect(node).replicate("tally", new Tally());
     }
 
-    private void assertQuorum(final int node, final boolean isQuorate, final Integer... members) {
+    private void assertQuorate(final int node, final Integer... members) {
+        assertQuorum(node, new QuorumState(true, List.of(members)));
+    }
+
+    private void assertInquorate(final int node, final Integer... members) {
+        assertQuorum(node, new QuorumState(false, List.of(members)));
+    }
+
+    private void assertQuorum(final int node, final QuorumState expected) {
         try (Gatun gatun = cluster.connect(node)) {
-            assertEquals(
-                    new QuorumState(isQuorate, List.of(members)), gatun.quorum().state());
+            assertEquals(expected, gatun.quorum().state());
         }
     }
 
@@ -157,14 +164,14 @@ class TestClusterTest {
         final Recorder one = join(1);
         final Recorder three = join(3);
         cluster.partition(3);
-        assertQuorum(1, true, 1, 2);
-        assertQuorum(3, false, 3);
+        assertQuorate(1, 1, 2);
+        assertInquorate(3, 3);
         three.group.send("alone");
         cluster.await(() -> !three.messages.isEmpty());
         cluster.partition(1, 3);
-        assertQuorum(1, false, 1);
+        assertInquorate(1, 1);
         cluster.heal();
-        assertQuorum(3, true, 1, 2, 3);
+        assertQuorate(3, 1, 2, 3);
         three.group.send("back");
         cluster.await(() -> !one.messages.isEmpty());
         assertEquals(List.of("3: back"), one.messages);
@@ -193,7 +200,7 @@ class TestClusterTest {
         cluster.await(() -> survivor.sees(1));
         assertEquals(CpgReason.NODE_DOWN, survivor.view.reasons().get(victim.group.self()));
         cluster.restart(2);
-        assertQuorum(2, true, 1, 2, 3);
+        assertQuorate(2, 1, 2, 3);
         assertTrue(victim.group.isClosed());
         assertTrue(join(2).sees(1, 2));
     }
@@ -213,7 +220,7 @@ class TestClusterTest {
         final Recorder paused = join(3);
         cluster.await(() -> paused.group.view().isQuorate());
         cluster.pause(3);
-        assertQuorum(1, true, 1, 2);
+        assertQuorate(1, 1, 2);
         cluster.await(() -> other.sees(1));
         assertTrue(paused.sees(1, 3) && paused.group.view().isQuorate());
         final long accepted = IntStream.range(0, 100)
@@ -221,7 +228,7 @@ class TestClusterTest {
                 .count();
         assertEquals(10, accepted);
         cluster.resume(3);
-        assertQuorum(3, true, 1, 2, 3);
+        assertQuorate(3, 1, 2, 3);
         cluster.await(() -> other.sees(1, 3) && paused.messages.size() == accepted);
     }
 
@@ -258,7 +265,7 @@ class TestClusterTest {
         assertEquals(CsError.LIBRARY, refusal.error());
         cluster.restartEngine(2);
         cluster.restart(3);
-        assertQuorum(1, true, 1, 2, 3);
+        assertQuorate(1, 1, 2, 3);
     }
 
     @Test
@@ -324,14 +331,14 @@ class TestClusterTest {
             if ((faults & 4) != 0) {
                 cluster.crash(node);
             }
-            assertQuorum(other, true, rest);
+            assertQuorate(other, rest);
             if ((faults & 4) != 0) {
                 cluster.restart(node);
             } else if ((faults & 2) != 0) {
                 cluster.resume(node);
             }
             cluster.heal();
-            assertQuorum(node, true, 1, 2, 3);
+            assertQuorate(node, 1, 2, 3);
         }
     }
 

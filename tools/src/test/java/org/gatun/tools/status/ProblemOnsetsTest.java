@@ -36,18 +36,22 @@ class ProblemOnsetsTest {
         return ProblemOnsets.recorded(new Problem(Severity.WARNING, id, "", List.of(nodes)), state);
     }
 
-    private static Optional<Onset> onset(final int second, final boolean isExact) {
-        return Optional.of(new Onset(Instant.ofEpochSecond(second), isExact));
+    private static Optional<Onset> exactOnset(final int second) {
+        return Optional.of(new Onset(Instant.ofEpochSecond(second), true));
+    }
+
+    private static Optional<Onset> inexactOnset(final int second) {
+        return Optional.of(new Onset(Instant.ofEpochSecond(second), false));
     }
 
     @Test
     void shouldBeExactOnlyIfTheJournalHasSeenTheProblemBegin() {
-        assertEquals(onset(4, true), recorded("no-quorum"));
-        assertEquals(onset(3, true), recorded("qdevice-not-voting", 1));
+        assertEquals(exactOnset(4), recorded("no-quorum"));
+        assertEquals(exactOnset(3), recorded("qdevice-not-voting", 1));
         assertEquals(Optional.empty(), recorded("qdevice-not-voting", 2));
-        assertEquals(onset(4, true), recorded("node-missing", 2));
-        assertEquals(onset(2, false), recorded("node-missing", 3));
-        assertEquals(onset(4, false), recorded("node-missing", 2, 3));
+        assertEquals(exactOnset(4), recorded("node-missing", 2));
+        assertEquals(inexactOnset(2), recorded("node-missing", 3));
+        assertEquals(inexactOnset(4), recorded("node-missing", 2, 3));
         assertEquals(Optional.empty(), recorded("link-down", 1, 2));
     }
 
@@ -59,9 +63,9 @@ class ProblemOnsetsTest {
 
     @Test
     void shouldRememberAProblemOnlyWhileItLasts() {
-        assertEquals(onset(1, false), observe(1, "link 0 is 1.5 s behind"));
-        assertEquals(onset(1, false), observe(2, "link 0 is 2.5 s behind"));
-        assertEquals(onset(3, false), observe(3, "link 1 is 2.5 s behind"));
-        assertEquals(onset(4, false), observe(4, "link 0 is 2.5 s behind"));
+        assertEquals(inexactOnset(1), observe(1, "link 0 is 1.5 s behind"));
+        assertEquals(inexactOnset(1), observe(2, "link 0 is 2.5 s behind"));
+        assertEquals(inexactOnset(3), observe(3, "link 1 is 2.5 s behind"));
+        assertEquals(inexactOnset(4), observe(4, "link 0 is 2.5 s behind"));
     }
 }
