@@ -135,6 +135,8 @@
             <groups>${tests.tags}</groups>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <!-- What tests print goes to target/surefire-reports/. Failures still appear on the console. -->
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <!-- One JVM per CPU, as some tests mostly wait. The engine's slowest tests sort last, so start there. -->
             <forkCount>1C</forkCount>
             <runOrder>reversealphabetical</runOrder>
