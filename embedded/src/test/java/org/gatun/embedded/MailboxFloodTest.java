@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.gatun.Gatun;
 import org.gatun.Member;
 import org.gatun.spi.Mailbox;
 import org.junit.jupiter.api.AfterEach;
@@ -55,6 +56,7 @@ class MailboxFloodTest {
     private final Reader reader = new Reader();
 
     private GatunEngine engine;
+    private Gatun gatun;
     private Mailbox.Provider provider;
     private Mailbox server;
     private Mailbox client;
@@ -66,7 +68,8 @@ class MailboxFloodTest {
             port = socket.getLocalPort();
         }
         engine = GatunEngine.builder().node(1, "127.0.0.1").port(port).start();
-        provider = (Mailbox.Provider) engine.connect();
+        gatun = engine.connect();
+        provider = (Mailbox.Provider) gatun;
         server = provider.openMailbox("mail", Mailbox.Role.SERVER, reader);
         client = provider.openMailbox("mail", Mailbox.Role.CLIENT, new Reader());
     }
@@ -74,6 +77,7 @@ class MailboxFloodTest {
     @AfterEach
     void close() {
         reader.permits.release(MESSAGES);
+        gatun.close();
         engine.close();
     }
 

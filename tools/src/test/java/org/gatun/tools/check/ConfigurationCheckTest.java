@@ -201,8 +201,12 @@ class ConfigurationCheckTest {
         final Path a = write("a", "crypto_cipher: aes256/crypto_hash: sha256", nodes(1, 2));
         final Path b = write("b", "secauth: on", nodes(1, 2));
         final Path c = write("c", "secauth: on/key: " + "secret".repeat(30), nodes(1, 2));
-        Files.writeString(a.resolveSibling("authkey"), "a".repeat(128));
+        final Path key = Files.writeString(a.resolveSibling("authkey"), "a".repeat(128));
         Files.writeString(b.resolveSibling("authkey"), "a".repeat(128));
+        // The first file must work on this host, which need not have a key in /etc/corosync.
+        for (final Path file : List.of(a, b)) {
+            Files.writeString(file, Files.readString(file) + "totem {\nkeyfile: " + key + "\n}\n");
+        }
         assertEquals(List.of(), compared(a, b));
         final List<String> findings = compared(a, b, c);
         assertEquals(1, findings.size(), findings::toString);
