@@ -12,7 +12,12 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaOptions {
     private static final Duration MIN_STALL_BOUND = Duration.ofMillis(10);
     private static final ReplicaOptions DEFAULTS = new ReplicaOptions(
-            OptionalInt.empty(), null, Duration.ofSeconds(1), Duration.ofNanos(Long.MAX_VALUE), false, Set.of());
+            OptionalInt.empty(),
+            null,
+            Duration.ofSeconds(1),
+            Duration.ofNanos(Long.MAX_VALUE),
+            /* isDirectoryReplaced= */ false,
+            Set.of());
 
     private final OptionalInt voterCount;
     private final @Nullable Path directory;
@@ -111,7 +116,8 @@ public final class ReplicaOptions {
      * Unless a majority of the voters still has its directories, the state counts as lost.
      */
     public ReplicaOptions withReplacedDirectory() {
-        return new ReplicaOptions(voterCount, directory, stallBound, startTimeout, true, skippedIndexes);
+        return new ReplicaOptions(
+                voterCount, directory, stallBound, startTimeout, /* isDirectoryReplaced= */ true, skippedIndexes);
     }
 
     /**

@@ -38,7 +38,7 @@ public record View(
 
     /** Creates a quorate view with no reasons and no gap. */
     public View(final List<Member> members, final List<Member> joined, final List<Member> left) {
-        this(members, joined, left, Map.of(), Optional.empty(), true);
+        this(members, joined, left, Map.of(), Optional.empty(), /* isQuorate= */ true);
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.openjdk.jcstress.infra.results.ZZZ_Result;
 @State
 public class EventLoopStress {
     private final Port port = new Port();
-    private final EventLoop loop = new EventLoop(new EngineAccess(port, 0), port, false);
+    private final EventLoop loop = new EventLoop(new EngineAccess(port, 0), port, /* hasThread= */ false);
 
     @Actor
     public void poller(final ZZZ_Result result) {

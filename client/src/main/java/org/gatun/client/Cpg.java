@@ -55,7 +55,7 @@ public final class Cpg extends ServiceClient {
 
     /** Connects to the local engine, like the C libraries. See {@link #open(ClientEndpoint, CpgListener, boolean)}. */
     public static Cpg open(final CpgListener listener) throws CsException {
-        return open(IpcEndpoint.standard(), listener, false);
+        return open(IpcEndpoint.standard(), listener, /* initialTotemConfiguration= */ false);
     }
 
     /**
@@ -392,7 +392,7 @@ public final class Cpg extends ServiceClient {
      * @return see {@link #dispatch}
      */
     public int poll(final int maxEvents) {
-        return dispatchEvents(maxEvents, 0, true);
+        return dispatchEvents(maxEvents, 0, /* isBusyPolling= */ true);
     }
 
     /** Returns the maximum size in bytes of a message that is sent without fragmentation. */

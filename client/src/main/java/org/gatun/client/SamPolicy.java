@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record SamPolicy(boolean isRestart, boolean isQuorum, boolean isReported) {
     /** The supervisor exits with the application. */
-    public static final SamPolicy QUIT = new SamPolicy(false, false, false);
+    public static final SamPolicy QUIT =
+            new SamPolicy(/* isRestart= */ false, /* isQuorum= */ false, /* isReported= */ false);
     /** The supervisor restarts the application. */
-    public static final SamPolicy RESTART = new SamPolicy(true, false, false);
+    public static final SamPolicy RESTART =
+            new SamPolicy(/* isRestart= */ true, /* isQuorum= */ false, /* isReported= */ false);
 
     private static final int QUIT_NUMBER = 1;
     private static final int RESTART_NUMBER = 2;
@@ -23,12 +25,12 @@ public record SamPolicy(boolean isRestart, boolean isQuorum, boolean isReported)
 
     /** Returns a copy of this policy with {@link #isQuorum} set. */
     public SamPolicy withQuorum() {
-        return new SamPolicy(isRestart, true, isReported);
+        return new SamPolicy(isRestart, /* isQuorum= */ true, isReported);
     }
 
     /** Returns a copy of this policy with {@link #isReported} set. */
     public SamPolicy withCmap() {
-        return new SamPolicy(isRestart, isQuorum, true);
+        return new SamPolicy(isRestart, isQuorum, /* isReported= */ true);
     }
 
     /** Returns the {@code sam_recovery_policy_t} value. */

@@ -134,7 +134,7 @@ public abstract sealed class ServiceClient implements AutoCloseable permits Cfg,
      *     (LIBRARY) after the last received event
      */
     public final int dispatch(final int maxEvents, final int timeoutMs) {
-        return dispatchEvents(maxEvents, timeoutMs, false);
+        return dispatchEvents(maxEvents, timeoutMs, /* isBusyPolling= */ false);
     }
 
     final int dispatchEvents(final int maxEvents, final int timeoutMs, final boolean isBusyPolling) {

@@ -107,7 +107,7 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
 
     @Override
     Cpg open(final ClientEndpoint endpoint) throws CsException {
-        return Cpg.open(endpoint, new CpgHandler(), true);
+        return Cpg.open(endpoint, new CpgHandler(), /* initialTotemConfiguration= */ true);
     }
 
     @Override
@@ -399,7 +399,7 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
         final boolean isConfirmedQuorate = group != null
                 && isReady()
                 && (isInListener() || (group.isConnected() && quorum.isStillQuorate(viewRing)));
-        return reported.isQuorate() && !isConfirmedQuorate ? withQuorum(reported, false) : reported;
+        return reported.isQuorate() && !isConfirmedQuorate ? withQuorum(reported, /* isQuorate= */ false) : reported;
     }
 
     @Override

@@ -61,7 +61,7 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
 
     @Override
     Cpg open(final ClientEndpoint endpoint) throws CsException {
-        return Cpg.open(endpoint, new CpgHandler(), false);
+        return Cpg.open(endpoint, new CpgHandler(), /* initialTotemConfiguration= */ false);
     }
 
     @Override

@@ -21,7 +21,7 @@ import org.gatun.ipc.api.RingId;
  * votes afterwards, and meanwhile reports the previous ring's quorum state. Watchers do not receive that stale state.
  */
 class QuorumWatch extends Subscription<Quorum> implements QuorumListener {
-    private static final QuorumState NO_ENGINE = new QuorumState(false, List.of());
+    private static final QuorumState NO_ENGINE = new QuorumState(/* isQuorate= */ false, List.of());
     /**
      * How long to wait for a ring's quorum state. Counting votes takes a few token rotations. With a quorum device it
      * may take longer, and groups are then notified later.
@@ -88,7 +88,7 @@ class QuorumWatch extends Subscription<Quorum> implements QuorumListener {
             return super.dispatch(quorum, timeoutMs);
         }
         isInitialStateDue = false;
-        quorum(true, RingId.NONE, new int[0]);
+        quorum(/* isQuorate= */ true, RingId.NONE, new int[0]);
         return 1;
     }
 

@@ -82,7 +82,7 @@ public final class Session implements Gatun, Mailbox.Provider {
     @Override
     public Mailbox openMailbox(final String group, final Mailbox.Role role, final Mailbox.Listener listener) {
         Objects.requireNonNull(listener);
-        final EventLoop own = new EventLoop(loop.engine, pollers.get(), true);
+        final EventLoop own = new EventLoop(loop.engine, pollers.get(), /* hasThread= */ true);
         final JoinedMailbox mailbox = new JoinedMailbox(own, group, role, listener, mailboxes::remove);
         mailboxes.addFirst(mailbox);
         try {
@@ -102,7 +102,8 @@ public final class Session implements Gatun, Mailbox.Provider {
         final ReplicaProvider provider = ReplicaProvider.find();
         final ReplicaOptions complete =
                 options.voterCount().isPresent() ? options : options.withVoterCount(configuredNodes());
-        final Session own = start(loop.engine.endpoint, pollers, Duration.ofNanos(loop.engine.timeoutNs), false);
+        final Session own = start(
+                loop.engine.endpoint, pollers, Duration.ofNanos(loop.engine.timeoutNs), /* isPolledByCaller= */ false);
         final Runnable release = () -> {
             own.closeConnections();
             replicaSessions.remove(own);

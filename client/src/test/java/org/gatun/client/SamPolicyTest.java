@@ -18,7 +18,8 @@ class SamPolicyTest {
             }
         }
         assertEquals(List.of(1, 2, 9, 10, 17, 18, 25, 26), List.copyOf(known.keySet()));
-        assertEquals(new SamPolicy(true, true, false), known.get(10));
+        assertEquals(
+                new SamPolicy(/* isRestart= */ true, /* isQuorum= */ true, /* isReported= */ false), known.get(10));
         for (int number = -100; number <= 100; number++) {
             if (known.containsKey(number)) {
                 assertEquals(known.get(number), SamPolicy.of(number));

@@ -175,11 +175,11 @@ public final class MemoryCluster {
         }
 
         public Gatun startSession(final Duration timeout) {
-            return startSession(timeout, false);
+            return startSession(timeout, /* isPolledByCaller= */ false);
         }
 
         public Gatun startPolledSession(final Duration timeout) {
-            return startSession(timeout, true);
+            return startSession(timeout, /* isPolledByCaller= */ true);
         }
 
         /** Makes new connections behave like those of C corosync, which has no datagrams and no end-of-ring marker. */
@@ -270,11 +270,11 @@ public final class MemoryCluster {
         }
 
         void gainQuorum() {
-            quorate(true);
+            quorate(/* next= */ true);
         }
 
         void loseQuorum() {
-            quorate(false);
+            quorate(/* next= */ false);
         }
 
         /** Marks the further messages of this ring as without quorum. */

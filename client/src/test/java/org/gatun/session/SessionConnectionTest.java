@@ -124,7 +124,7 @@ class SessionConnectionTest extends SessionTestBase {
     @Test
     void shouldRestoreLeaveTimeoutWhenEngineRespondsAgain() {
         final EngineAccess engine = new EngineAccess(engine1, WAIT_TIMEOUT.toNanos());
-        final EventLoop loop = new EventLoop(engine, engine1, false);
+        final EventLoop loop = new EventLoop(engine, engine1, /* hasThread= */ false);
         final JoinedGroup group = new JoinedGroup(
                 loop,
                 new SessionKeys(loop),
@@ -146,7 +146,9 @@ class SessionConnectionTest extends SessionTestBase {
         engine1.hasQuorumProvider = false;
         try (Gatun gatun = polled(engine1);
                 Group group = gatun.join("g", new RecordingListener())) {
-            assertEquals(new QuorumState(true, List.of()), gatun.quorum().state());
+            assertEquals(
+                    new QuorumState(/* isQuorate= */ true, List.of()),
+                    gatun.quorum().state());
             assertTrue(group.view().isQuorate());
             assertEquals(CsError.NOT_EXIST, error(() -> gatun.quorum().votes()));
         }

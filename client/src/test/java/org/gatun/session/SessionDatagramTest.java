@@ -100,7 +100,7 @@ class SessionDatagramTest extends SessionTestBase {
         try (Gatun gatun = polled(engine1)) {
             final Group group = gatun.join("g", new Listener(one));
             engine1.stop();
-            engine1.actAsCorosync(true);
+            engine1.actAsCorosync(/* enabled= */ true);
             engine1.start();
             assertEquals(CsError.NOT_SUPPORTED, error(group::awaitClosed));
 

@@ -39,7 +39,7 @@ class SessionGroupTest extends SessionTestBase {
 
     @Test
     void shouldKnowNoIncarnationsOnCorosync() {
-        engine2.actAsCorosync(true);
+        engine2.actAsCorosync(/* enabled= */ true);
         final List<Member> senders = new ArrayList<>();
         try (Gatun gatun1 = polled(engine1);
                 Gatun gatun2 = polled(engine2)) {

@@ -41,10 +41,10 @@ class SessionQuorumTest extends SessionTestBase {
             watch.close();
             assertEquals(
                     List.of(
-                            new QuorumState(true, List.of(1)),
-                            new QuorumState(false, List.of(1)),
-                            new QuorumState(true, List.of(1)),
-                            new QuorumState(false, List.of())),
+                            new QuorumState(/* isQuorate= */ true, List.of(1)),
+                            new QuorumState(/* isQuorate= */ false, List.of(1)),
+                            new QuorumState(/* isQuorate= */ true, List.of(1)),
+                            new QuorumState(/* isQuorate= */ false, List.of())),
                     recorded);
         }
     }

@@ -198,7 +198,8 @@ public final class Store implements AutoCloseable {
             if (!keys.add(request.key())) {
                 throw new IllegalArgumentException("two writes have the key " + request.key());
             }
-            bytes += new KeyValue(request.key(), 0, request.session(), request.value(), false).footprint();
+            bytes += new KeyValue(request.key(), 0, request.session(), request.value(), /* isDeleted= */ false)
+                    .footprint();
         }
         if (bytes > Request.MAX_TRANSACTION_BYTES) {
             throw new IllegalArgumentException("the writes exceed 2 MiB, as the quota counts them: bytes=" + bytes);

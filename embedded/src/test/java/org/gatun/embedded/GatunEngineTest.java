@@ -169,7 +169,9 @@ class GatunEngineTest {
                     () -> listener[0].nodes().equals(List.of(1, 2))
                             && listener[1].nodes().equals(List.of(1, 2)));
             await("the group closes with its engine", group3::isClosed);
-            await("quorum of two", () -> gatun1.quorum().state().equals(new QuorumState(true, List.of(1, 2))));
+            await(
+                    "quorum of two",
+                    () -> gatun1.quorum().state().equals(new QuorumState(/* isQuorate= */ true, List.of(1, 2))));
             three.get(1).close();
             await("a single node is not quorate", () -> !gatun1.quorum().state().isQuorate());
 
@@ -441,7 +443,9 @@ class GatunEngineTest {
         try (Cmap statistics = Cmap.open(engine.endpoint(), CmapMap.STATS)) {
             try (Gatun gatun =
                     Gatun.builder().endpoint(engine.endpoint()).pollByCaller().connect()) {
-                assertEquals(new QuorumState(true, List.of()), gatun.quorum().state());
+                assertEquals(
+                        new QuorumState(/* isQuorate= */ true, List.of()),
+                        gatun.quorum().state());
                 assertEquals(
                         CsError.NOT_EXIST,
                         assertThrows(GatunException.class, gatun.quorum()::votes)
@@ -607,7 +611,7 @@ class GatunEngineTest {
                 final CompletableFuture<CsError> vetoed =
                         CompletableFuture.supplyAsync(() -> requests.call(shutdown), Thread::startVirtualThread);
                 assertEquals(1, vetoer.dispatch(1, -1));
-                assertEquals(CsError.OK, vetoer.replyToShutdown(false));
+                assertEquals(CsError.OK, vetoer.replyToShutdown(/* isAgreed= */ false));
                 assertEquals(CsError.BUSY, vetoed.join());
             }
             assertEquals(CsError.OK, requests.call(shutdown));

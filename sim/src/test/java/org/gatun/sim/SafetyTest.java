@@ -450,8 +450,8 @@ final class SafetyTest {
     /** Shows that the forgeries are well-formed and are rejected only because the attacker has no key. */
     @Test
     void shouldLetForgerChangeMembershipOnlyWithoutEncryption() {
-        assertNull(forge(true).failure());
-        final SimResult clear = forge(false);
+        assertNull(forge(/* encrypted= */ true).failure());
+        final SimResult clear = forge(/* encrypted= */ false);
         assertTrue(
                 clear.episodes().stream()
                         .anyMatch(episode -> episode.violations().containsKey(Invariant.NO_FORGERY)),

@@ -32,8 +32,8 @@ final class CpgCalls extends ApiDriverLibrary<Cpg> {
     private int awaited;
 
     CpgCalls() {
-        calls.put("cpg_initialize", command -> open(command, false, false));
-        calls.put("cpg_model_initialize", command -> open(command, true, command.number(3) != 0));
+        calls.put("cpg_initialize", command -> open(command, /* reportsRings= */ false, /* initialRing= */ false));
+        calls.put("cpg_model_initialize", command -> open(command, /* reportsRings= */ true, command.number(3) != 0));
         calls.put("cpg_finalize", this::close);
         calls.put(
                 "cpg_fd_get", command -> printResult(descriptor(handle(command).fd())));
@@ -76,7 +76,8 @@ final class CpgCalls extends ApiDriverLibrary<Cpg> {
         calls.put("cpg_flood", this::flood);
         calls.put(
                 "cpg_membership_get",
-                command -> printResult("members=" + members(handle(command).membership(command.bytes(2)), false)));
+                command -> printResult(
+                        "members=" + members(handle(command).membership(command.bytes(2)), /* withReasons= */ false)));
         calls.put(
                 "cpg_local_get",
                 command -> printResult(
@@ -119,9 +120,9 @@ final class CpgCalls extends ApiDriverLibrary<Cpg> {
                 final List<CpgMember> members, final List<CpgMember> left, final List<CpgMember> joined) {
             event(
                     name,
-                    "change group=" + group() + " members=" + members(members, true) + " left="
-                            + members(left, true) + " joined="
-                            + members(joined, true));
+                    "change group=" + group() + " members=" + members(members, /* withReasons= */ true) + " left="
+                            + members(left, /* withReasons= */ true) + " joined="
+                            + members(joined, /* withReasons= */ true));
         }
 
         @Override

@@ -75,8 +75,8 @@ class SafeDeliveryTest {
     @CsvSource({"GGG, true", "GCG, false"})
     void shouldDelaySafeDeliveryOnlyWhenAllNodesRunGatun(final String mix, final boolean safe) {
         try (Cluster cluster = new Cluster(new EngineMix(mix), SETTINGS, 84).start();
-                ApiProcess one = new ApiProcess(Library.C, cluster.engine(1), false);
-                ApiProcess two = new ApiProcess(Library.C, cluster.engine(2), false)) {
+                ApiProcess one = new ApiProcess(Library.C, cluster.engine(1), /* isSupervised= */ false);
+                ApiProcess two = new ApiProcess(Library.C, cluster.engine(2), /* isSupervised= */ false)) {
             assertEquals("runtime.safe_delivery (u8) = " + (safe ? 1 : 0), key(cluster.engine(1)));
             assertEquals(key(cluster.engine(1)), key(cluster.engine(3)));
             join(one);

@@ -33,8 +33,9 @@ final class ChaosComparisonTest {
     }
 
     private static Outcome outcome(final boolean extraView) {
-        final List<View> views = extraView ? List.of(new View(1, 40, 8, true, List.of(1, 2, 3))) : List.of();
-        return new Outcome(new EpisodeHistory(views, List.of(), 100, true), "logs", 0);
+        final List<View> views =
+                extraView ? List.of(new View(1, 40, 8, /* quorate= */ true, List.of(1, 2, 3))) : List.of();
+        return new Outcome(new EpisodeHistory(views, List.of(), 100, /* recovered= */ true), "logs", 0);
     }
 
     @ParameterizedTest
@@ -53,11 +54,11 @@ final class ChaosComparisonTest {
 
     @Test
     void shouldReportWorseEpisodeWithViewsAndCommand() {
-        final String report = compare("X", "-", "-").episodes(false);
+        final String report = compare("X", "-", "-").episodes(/* isVerbose= */ false);
         assertTrue(report.contains("GGG was worse: VIEWS 1 (C 0)"), report);
         assertTrue(report.contains("node 1: 40 ms [1, 2, 3] quorate"), report);
         assertTrue(report.contains("bin/chaos compare --seed=7 --episodes=2"), report);
-        assertEquals("", compare("-", "-", "X").episodes(false));
+        assertEquals("", compare("-", "-", "X").episodes(/* isVerbose= */ false));
     }
 
     @Test

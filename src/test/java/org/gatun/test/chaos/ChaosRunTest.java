@@ -35,8 +35,15 @@ final class ChaosRunTest {
                 atNodeThree(HostFault.CUT, 8_000, 4_000, 0),
                 atNodeThree(HostFault.PAUSE, 16_000, 3_000, 0));
         final ChaosPlan plan = new ChaosPlan(
-                -1 - transport.ordinal(), new EngineMix(mix), transport, false, Set.of(), 20, 1_400, faults.size());
-        assertTrue(ChaosRing.run(plan, faults, false, new ChaosSummary()) > 0, "no message has waited");
+                -1 - transport.ordinal(),
+                new EngineMix(mix),
+                transport,
+                /* crypto= */ false,
+                Set.of(),
+                20,
+                1_400,
+                faults.size());
+        assertTrue(ChaosRing.run(plan, faults, /* debug= */ false, new ChaosSummary()) > 0, "no message has waited");
     }
 
     private static ScheduledFault atNodeThree(
@@ -57,7 +64,7 @@ final class ChaosRunTest {
     void shouldKeepDeliveryGuaranteesUnderHostFaults() {
         final ChaosSummary summary = new ChaosSummary();
         for (final long seed : SEEDS) {
-            ChaosRing.run(ChaosPlan.of(seed, STEPS), false, summary);
+            ChaosRing.run(ChaosPlan.of(seed, STEPS), /* debug= */ false, summary);
         }
         assertEquals(EnumSet.copyOf(ChaosPlan.KINDS), summary.injectedFaults());
         assertTrue(SEEDS.stream()

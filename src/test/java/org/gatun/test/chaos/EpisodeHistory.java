@@ -17,7 +17,7 @@ public record EpisodeHistory(List<View> views, List<Delivery> deliveries, long e
     /** A quorum notification on a node. A view without members means that the schedule ended the node's engine. */
     public record View(int node, long atMs, long ring, boolean quorate, List<Integer> members) {
         static View down(final int node, final long atMs) {
-            return new View(node, atMs, 0, false, List.of());
+            return new View(node, atMs, 0, /* quorate= */ false, List.of());
         }
 
         @Override
@@ -55,7 +55,7 @@ public record EpisodeHistory(List<View> views, List<Delivery> deliveries, long e
     EpisodeHistory excusing(final Pause pause, final List<Integer> nodes) {
         final View last = viewsOf(pause.node()).stream()
                 .filter(view -> view.atMs() < pause.toMs())
-                .reduce(new View(pause.node(), 0, 0, true, nodes), (_, later) -> later);
+                .reduce(new View(pause.node(), 0, 0, /* quorate= */ true, nodes), (_, later) -> later);
         final Stream<View> marks = Stream.of(
                 View.down(pause.node(), pause.fromMs()),
                 new View(pause.node(), pause.toMs(), last.ring(), last.quorate(), last.members()));

@@ -26,11 +26,11 @@ final class EpisodeMetricTest {
         return new ComparePlan(
                 new EngineMix("GCG"),
                 ClusterTransport.KNET_TWO_LINKS,
-                false,
+                /* encrypted= */ false,
                 1000,
                 votes,
-                false,
-                false,
+                /* twoNode= */ false,
+                /* tcpBlocked= */ false,
                 64,
                 List.of(new Episode(6, 1, faults), new Episode(7, 2, faults)));
     }
@@ -41,15 +41,15 @@ final class EpisodeMetricTest {
     }
 
     private static View quorate(final int node, final long atMs, final long ring, final Integer... members) {
-        return new View(node, atMs, ring, true, List.of(members));
+        return new View(node, atMs, ring, /* quorate= */ true, List.of(members));
     }
 
     private static View inquorate(final int node, final long atMs, final long ring, final Integer... members) {
-        return new View(node, atMs, ring, false, List.of(members));
+        return new View(node, atMs, ring, /* quorate= */ false, List.of(members));
     }
 
     private static EpisodeHistory history(final View... views) {
-        return new EpisodeHistory(List.of(views), List.of(), END_MS, true);
+        return new EpisodeHistory(List.of(views), List.of(), END_MS, /* recovered= */ true);
     }
 
     private static long overlap(final View... views) {
@@ -140,7 +140,7 @@ final class EpisodeMetricTest {
 
     private static long stall(final List<Delivery> deliveries) {
         return EpisodeMetric.LONGEST_STALL.measure(
-                PLAN, NODE_3_CUT, new EpisodeHistory(List.of(), deliveries, END_MS, true));
+                PLAN, NODE_3_CUT, new EpisodeHistory(List.of(), deliveries, END_MS, /* recovered= */ true));
     }
 
     @Test

@@ -127,7 +127,7 @@ final class EpisodeRing implements FaultRunner.Ring {
             return false;
         }
         for (final EngineUnderTest engine : cluster.engines()) {
-            RealtimePriority.raiseProcess(engine.pid(), false);
+            RealtimePriority.raiseProcess(engine.pid(), /* preemptible= */ false);
             engine.editConfiguration(text -> text.replace("sched_rr: no", "sched_rr: yes"));
         }
         if (!awaitStableRing()) {

@@ -163,7 +163,7 @@ final class FailoverRing implements AutoCloseable {
         cluster.engines()
                 .forEach(engine -> engine.run("corosync-cmapctl", "-m", "stats", "-C", "all")
                         .orThrow());
-        RealtimePriority.raiseProcess(delays.process().pid(), false);
+        RealtimePriority.raiseProcess(delays.process().pid(), /* preemptible= */ false);
         delaysMark = delays.mark();
         probes.forEach(RingProbe::takeLatenciesUs);
         startMs = RingProbe.nowMs();
@@ -256,7 +256,7 @@ final class FailoverRing implements AutoCloseable {
         cluster.engine(MIX.size()).kill();
         cluster.awaitRing(survivors);
         awaitDeliveries(remaining);
-        final EpisodeHistory history = EpisodeHistory.of(remaining, deathMs, true);
+        final EpisodeHistory history = EpisodeHistory.of(remaining, deathMs, /* recovered= */ true);
         final List<View> views = history.views();
         require(
                 views.stream().allMatch(view -> view.quorate() && view.members().equals(survivors)),
@@ -277,7 +277,7 @@ final class FailoverRing implements AutoCloseable {
     }
 
     private void requireSameRing(final String step) {
-        final EpisodeHistory history = EpisodeHistory.of(probes, startMs, true);
+        final EpisodeHistory history = EpisodeHistory.of(probes, startMs, /* recovered= */ true);
         require(history.views().isEmpty(), "a new view after " + step + ":\n" + history.describe(MIX.nodeIds()));
     }
 

@@ -111,8 +111,8 @@ final class FaultRunner {
                 return () -> setLine(fault, healthyPort, "pfifo limit 1000");
             }
             default -> {
-                setLinks(fault, link -> impair(link, fault.kind(), true, fault.amount()));
-                return () -> setLinks(fault, link -> impair(link, fault.kind(), false, 0));
+                setLinks(fault, link -> impair(link, fault.kind(), /* on= */ true, fault.amount()));
+                return () -> setLinks(fault, link -> impair(link, fault.kind(), /* on= */ false, 0));
             }
         }
     }

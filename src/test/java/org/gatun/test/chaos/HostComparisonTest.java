@@ -34,8 +34,8 @@ final class HostComparisonTest {
         assertEquals(
                 HostFault.REJECT, plan.episodes().getFirst().faults().getFirst().kind());
         final ChaosComparison comparison = ChaosComparison.run(plan, 1, EpisodeRing::run);
-        final String report = comparison.episodes(true);
-        assertEquals("", comparison.episodes(false), "worse than C");
+        final String report = comparison.episodes(/* isVerbose= */ true);
+        assertEquals("", comparison.episodes(/* isVerbose= */ false), "worse than C");
         for (final Sample sample : comparison.samples()) {
             assertNotEquals(
                     0, sample.value(EpisodeMetric.VIEWS, sample.outcome()), "the fault had no effect:\n" + report);

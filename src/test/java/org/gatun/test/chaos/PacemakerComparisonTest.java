@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the verdict of {@code bin/chaos compare --pacemaker}. */
 final class PacemakerComparisonTest {
     private static boolean passes(final BiFunction<PacemakerPlan, EngineMix, Outcome> runner) {
-        return new PacemakerComparison(runner, _ -> {}, false).run(List.of(PacemakerPlan.of(1)), 2, 5);
+        return new PacemakerComparison(runner, _ -> {}, /* isVerbose= */ false).run(List.of(PacemakerPlan.of(1)), 2, 5);
     }
 
     @ParameterizedTest

@@ -58,11 +58,11 @@ record PacemakerPlan(
      */
     private record Shape(Quorum quorum, int size, int down, int faulty, boolean hasSpare) {
         static Shape withSpare(final Quorum quorum, final int size, final int down, final int faulty) {
-            return new Shape(quorum, size, down, faulty, true);
+            return new Shape(quorum, size, down, faulty, /* hasSpare= */ true);
         }
 
         static Shape withoutSpare(final Quorum quorum, final int size, final int down, final int faulty) {
-            return new Shape(quorum, size, down, faulty, false);
+            return new Shape(quorum, size, down, faulty, /* hasSpare= */ false);
         }
     }
 

@@ -165,7 +165,7 @@ final class PacemakerRing implements FaultRunner.Ring {
                 .isPresent())) {
             throw new IllegalStateException(engine + " did not start; logs in " + directory(cluster));
         }
-        RealtimePriority.raiseProcess(engine.pid(), true);
+        RealtimePriority.raiseProcess(engine.pid(), /* preemptible= */ true);
         if (plan.quorum() == Quorum.DEVICE) {
             NetDevice.startClient(engine);
         }
@@ -198,7 +198,8 @@ final class PacemakerRing implements FaultRunner.Ring {
             final long episodeMs = RingProbe.nowMs();
             runner.run(plan.episodes().get(i), episodeMs);
             // Later, pacemaker may stop the engine of a fenced node, which its probe does not report.
-            final EpisodeHistory underFaults = EpisodeHistory.of(List.copyOf(probes.values()), episodeMs, false);
+            final EpisodeHistory underFaults =
+                    EpisodeHistory.of(List.copyOf(probes.values()), episodeMs, /* recovered= */ false);
             overlapMs = Math.max(overlapMs, EpisodeMetric.quorumOverlapMs(underFaults, plan.running()));
             plan.observers().forEach(node -> latenciesUs.addAll(probes.get(node).takeLatenciesUs()));
             recovered = awaitRecovery(List.of()) && (hasFencedHealthyNode() || restore());

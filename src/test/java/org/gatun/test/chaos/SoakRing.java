@@ -106,7 +106,7 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
                 seed,
                 MIX,
                 ClusterTransport.KNET_TWO_LINKS,
-                true,
+                /* crypto= */ true,
                 Set.of(),
                 MESSAGES_PER_SECOND,
                 LARGEST_BYTES,
@@ -340,7 +340,8 @@ final class SoakRing implements FaultRunner.Ring, AutoCloseable {
                 .flatMap(probe -> probe.viewsSince(startMs).stream())
                 .sorted(Comparator.comparingLong(View::atMs))
                 .toList();
-        EpisodeHistory history = new EpisodeHistory(views, List.of(), RingProbe.nowMs() - startMs, true);
+        EpisodeHistory history =
+                new EpisodeHistory(views, List.of(), RingProbe.nowMs() - startMs, /* recovered= */ true);
         for (final Pause pause : pauses) {
             history = history.excusing(
                     new Pause(pause.node(), pause.fromMs() - startMs, pause.toMs() - startMs), MIX.nodeIds());

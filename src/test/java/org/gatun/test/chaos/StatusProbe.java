@@ -59,7 +59,10 @@ final class StatusProbe {
     }
 
     private void send(final String group) throws CsException {
-        try (Cpg cpg = Cpg.open(IpcEndpoint.abstractNames(), (_, _, _, _, _) -> isDelivered = true, false)) {
+        try (Cpg cpg = Cpg.open(
+                IpcEndpoint.abstractNames(),
+                (_, _, _, _, _) -> isDelivered = true,
+                /* initialTotemConfiguration= */ false)) {
             boolean isConnected = cpg.join(group) == CsError.OK;
             while (isConnected) {
                 FaultRunner.sleepUntil(RingProbe.nowMs() + INTERVAL_MS);

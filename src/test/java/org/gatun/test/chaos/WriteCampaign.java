@@ -98,13 +98,19 @@ final class WriteCampaign {
             history = ring.run(trial);
         } catch (final IllegalStateException e) {
             final Path evidence = save(trial, origin, ring.unsettled(), e.getMessage());
-            add(new Outcome(trial, false, false, 0, 0), "NOT JUDGED: " + e.getMessage() + ", see " + evidence);
+            add(
+                    new Outcome(trial, /* isJudged= */ false, /* hasExclusion= */ false, 0, 0),
+                    "NOT JUDGED: " + e.getMessage() + ", see " + evidence);
             return false;
         }
         final Map<String, List<Integer>> lost = device == null ? history.lost() : history.lostBySuccessors();
         add(
                 new Outcome(
-                        trial, true, history.hasExclusion(), history.completed().size(), lost.size()),
+                        trial,
+                        /* isJudged= */ true,
+                        history.hasExclusion(),
+                        history.completed().size(),
+                        lost.size()),
                 lost.isEmpty()
                         ? "ok"
                         : "LOST " + lost.size() + ", see "

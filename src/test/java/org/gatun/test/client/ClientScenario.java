@@ -69,7 +69,8 @@ final class ClientScenario {
 
     /** Commits one message, and leaves a second one claimed. */
     private String claim() throws CsException {
-        final Cpg cpg = Cpg.open(endpoint, (nodeId, pid, segment, offset, length) -> {}, false);
+        final Cpg cpg = Cpg.open(
+                endpoint, (nodeId, pid, segment, offset, length) -> {}, /* initialTotemConfiguration= */ false);
         while (cpg.join(GROUP) == CsError.TRY_AGAIN) {
             Thread.yield();
         }

@@ -196,7 +196,7 @@ class GatunTest extends MixedRing {
                     () -> true,
                     () -> quorum.getLast().isQuorate()
                             && quorum.getLast().nodeIds().size() == 2);
-            assertTrue(quorum.contains(new QuorumState(false, List.of())));
+            assertTrue(quorum.contains(new QuorumState(/* isQuorate= */ false, List.of())));
         }
     }
 
@@ -309,7 +309,9 @@ class GatunTest extends MixedRing {
 
     private void checkVotesAndKeys() {
         try (Gatun gatun = Gatun.builder().endpoint(ENDPOINT).connect()) {
-            assertEquals(new QuorumState(true, List.of(1, 2)), gatun.quorum().state());
+            assertEquals(
+                    new QuorumState(/* isQuorate= */ true, List.of(1, 2)),
+                    gatun.quorum().state());
             assertEquals(new Votes(1, 2, 2, 2), gatun.quorum().votes());
             assertEquals(1000, gatun.keys().get("totem.token").orElseThrow().asLong());
             assertFalse(gatun.keys().get("library.a").isPresent());

@@ -98,7 +98,7 @@ class ConfigCheckTest {
         final HostResolver host = HostResolver.ofSystem();
         try {
             final ConfigFile file = ConfigFile.read(path);
-            LoggingSystem.start(LoggingConfigReader.read(file), host.nodeName(), false)
+            LoggingSystem.start(LoggingConfigReader.read(file), host.nodeName(), /* useStderr= */ false)
                     .close();
             SystemSettings.read(file);
             GatunSettings.read(file);

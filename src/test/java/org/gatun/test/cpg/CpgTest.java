@@ -81,8 +81,8 @@ class CpgTest {
     void shouldDeliverTheSameOrderToAllMembers() {
         final String group = newGroup();
         final int count = 400;
-        try (RecordingCpgClient one = new RecordingCpgClient(host1, false);
-                RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, /* initialTotemConfiguration= */ false);
+                RecordingCpgClient two = new RecordingCpgClient(host2, /* initialTotemConfiguration= */ false)) {
             one.joined(group);
             two.joined(group);
             final Random random = new Random(5);
@@ -108,8 +108,8 @@ class CpgTest {
     @Test
     void shouldDeliverNoMessageThatWasOrderedBeforeTheJoin() {
         final String group = newGroup();
-        try (RecordingCpgClient one = new RecordingCpgClient(host1, false);
-                RecordingCpgClient two = new RecordingCpgClient(host2, false)) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, /* initialTotemConfiguration= */ false);
+                RecordingCpgClient two = new RecordingCpgClient(host2, /* initialTotemConfiguration= */ false)) {
             one.joined(group);
             for (int i = 0; i < 50; i++) {
                 one.send("before " + i);
@@ -125,7 +125,7 @@ class CpgTest {
 
     @Test
     void shouldRejectOutOfBoundsMessage() {
-        try (RecordingCpgClient one = new RecordingCpgClient(host1, false);
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, /* initialTotemConfiguration= */ false);
                 Arena arena = Arena.ofConfined()) {
             assertThrows(IndexOutOfBoundsException.class, () -> one.cpg().multicast(arena.allocate(10, 8), 1, 10));
         }
@@ -133,7 +133,7 @@ class CpgTest {
 
     @Test
     void shouldMakeDescriptorReadableOnlyWhileEventsArePending() {
-        try (RecordingCpgClient one = new RecordingCpgClient(host1, false);
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, /* initialTotemConfiguration= */ false);
                 Arena arena = Arena.ofConfined()) {
             one.joined(newGroup());
             assertEquals(0, one.cpg().dispatch(Integer.MAX_VALUE, 0));
@@ -156,9 +156,10 @@ class CpgTest {
     @Test
     void shouldReportADeadNodeAndItsReturn() {
         final String group = newGroup();
-        try (RecordingCpgClient one = new RecordingCpgClient(host1, true)) {
+        try (RecordingCpgClient one = new RecordingCpgClient(host1, /* initialTotemConfiguration= */ true)) {
             one.joined(group);
-            final RecordingCpgClient two = new RecordingCpgClient(host2, false).joined(group);
+            final RecordingCpgClient two =
+                    new RecordingCpgClient(host2, /* initialTotemConfiguration= */ false).joined(group);
             one.await("join seen", () -> one.changes.size() == 2);
             cluster.engine(2).kill();
             assertEquals(-CsError.LIBRARY.code(), two.awaitLoss());
@@ -172,7 +173,7 @@ class CpgTest {
             one.await("node back", () -> one.rings.size() >= 3);
             assertEquals("1.n [1, 2]", one.rings.getLast());
             assertEquals(3, one.changes.size());
-            try (RecordingCpgClient back = new RecordingCpgClient(host2, false)) {
+            try (RecordingCpgClient back = new RecordingCpgClient(host2, /* initialTotemConfiguration= */ false)) {
                 back.joined(group);
                 assertEquals(List.of("[1,2] -[] +[2:JOIN]"), back.changes);
             }

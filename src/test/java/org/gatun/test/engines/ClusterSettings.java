@@ -19,7 +19,7 @@ public record ClusterSettings(
         ClusterTransport transport, int tokenMs, boolean debug, List<String> totemLines, boolean realTime) {
     /** UDP unicast over IPv4 with a token timeout of one second. */
     public static final ClusterSettings DEFAULT =
-            new ClusterSettings(ClusterTransport.UDPU_IPV4, 1000, false, List.of(), false);
+            new ClusterSettings(ClusterTransport.UDPU_IPV4, 1000, /* debug= */ false, List.of(), /* realTime= */ false);
 
     /**
      * Like {@link #DEFAULT}, with the shortest timers that tolerate a few seconds of load on few CPUs. A lost token is

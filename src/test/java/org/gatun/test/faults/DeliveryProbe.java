@@ -69,7 +69,8 @@ final class DeliveryProbe implements AutoCloseable {
             synchronized (numbers) {
                 numbers.clear();
             }
-            final Cpg opened = host.call(() -> Cpg.open(IpcEndpoint.abstractNames(), new Listener(), false));
+            final Cpg opened = host.call(() ->
+                    Cpg.open(IpcEndpoint.abstractNames(), new Listener(), /* initialTotemConfiguration= */ false));
             if (opened.join(GROUP) != CsError.OK) {
                 opened.close();
                 return null;

@@ -50,7 +50,10 @@ final class ServiceSmokeClient {
     }
 
     private static void cpg() throws CsException {
-        try (Cpg cpg = Cpg.open(IpcEndpoint.abstractNames(), (nodeId, pid, message, offset, length) -> {}, true);
+        try (Cpg cpg = Cpg.open(
+                        IpcEndpoint.abstractNames(),
+                        (nodeId, pid, message, offset, length) -> {},
+                        /* initialTotemConfiguration= */ true);
                 Arena arena = Arena.ofConfined()) {
             cpg.join("guests");
             cpg.multicast(arena.allocate(LENGTH), 0, LENGTH);

@@ -136,7 +136,7 @@ class SharedStorageTest {
     void shouldRecoverOnlyAfterFencingWhenEngineIsKilled() throws Throwable {
         step(4, RESETS_NODE_2, () -> {
             assertRecoveryWaitsForFencing(victim -> victim.run("kill -KILL " + ENGINE_PID));
-            assertEngine(node2, true);
+            assertEngine(node2, /* gatun= */ true);
         });
     }
 

@@ -78,15 +78,15 @@ public final class DatagramCapture {
         final ByteBuffer ip = ByteBuffer.wrap(frame).position(ETHERNET_HEADER).slice();
         if (etherType == LinkFaults.IPV4 && ip.get(9) == IPPROTO_UDP) {
             final int fragment = ip.getShort(6);
-            final PacketId id = new PacketId(from, to, false, ip.getShort(4));
+            final PacketId id = new PacketId(from, to, /* ipv6= */ false, ip.getShort(4));
             addFragment(id, (fragment & 0x1fff) * 8, (fragment & 0x2000) != 0, ip.position(IPV4_HEADER));
         } else if (etherType == LinkFaults.IPV6 && ip.get(6) == IPPROTO_UDP) {
-            addFragment(new PacketId(from, to, true, 0), 0, false, ip.position(IPV6_HEADER));
+            addFragment(new PacketId(from, to, /* ipv6= */ true, 0), 0, /* hasMore= */ false, ip.position(IPV6_HEADER));
         } else if (etherType == LinkFaults.IPV6
                 && ip.get(6) == IPPROTO_FRAGMENT
                 && ip.get(IPV6_HEADER) == IPPROTO_UDP) {
             final int fragment = ip.getShort(IPV6_HEADER + 2);
-            final PacketId id = new PacketId(from, to, true, ip.getInt(IPV6_HEADER + 4));
+            final PacketId id = new PacketId(from, to, /* ipv6= */ true, ip.getInt(IPV6_HEADER + 4));
             addFragment(id, fragment & 0xfff8, (fragment & 1) != 0, ip.position(IPV6_HEADER + FRAGMENT_HEADER));
         }
     }

@@ -100,7 +100,7 @@ final class JavaClients {
 
     private static void cpg(final CountDownLatch connected) throws CsException {
         final CpgListener noOpListener = (nodeId, pid, message, offset, length) -> {};
-        try (Cpg cpg = Cpg.open(IpcEndpoint.abstractNames(), noOpListener, false);
+        try (Cpg cpg = Cpg.open(IpcEndpoint.abstractNames(), noOpListener, /* initialTotemConfiguration= */ false);
                 Arena arena = Arena.ofConfined()) {
             // A process can join a group only once, so each thread needs its own group.
             final String group = "crowd-java-" + Thread.currentThread().threadId() + "-" + randomInt(GROUPS);

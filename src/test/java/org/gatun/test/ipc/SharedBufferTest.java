@@ -63,8 +63,8 @@ class SharedBufferTest {
                 if (i % (ROUNDS / 3) == 0) {
                     group.send(mix.nodeIds(), i, LOAD);
                 }
-                assertEquals(CsError.INVALID_PARAM, send(client, TOO_LONG, false));
-                assertEquals(CsError.LIBRARY, send(client, LONG, true));
+                assertEquals(CsError.INVALID_PARAM, send(client, TOO_LONG, /* truncate= */ false));
+                assertEquals(CsError.LIBRARY, send(client, LONG, /* truncate= */ true));
             }
             group.awaitSent(mix.nodeIds(), 3);
             group.mark("after");

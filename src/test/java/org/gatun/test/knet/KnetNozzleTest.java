@@ -111,10 +111,10 @@ class KnetNozzleTest {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 22).start()) {
             cluster.engines().forEach(engine -> assertEquals("", link(engine)));
             cluster.engines().forEach(KnetNozzleTest::addScripts);
-            setIpv6OnNewDevices(cluster, false);
+            setIpv6OnNewDevices(cluster, /* enabled= */ false);
             reloadInTurn(cluster, IPV4);
             cluster.engines().forEach(engine -> awaitDevice(engine, "172.31.7." + engine.nodeId() + "/24", cluster));
-            setIpv6OnNewDevices(cluster, true);
+            setIpv6OnNewDevices(cluster, /* enabled= */ true);
             reloadInTurn(cluster, IPV6);
             cluster.engines().forEach(engine -> {
                 awaitDevice(engine, "fd77:1::" + engine.nodeId() + "/64", cluster);
@@ -154,7 +154,7 @@ class KnetNozzleTest {
                 text -> text.replace("ipprefix", "macaddr: 54:54:01\n    ipprefix"),
                 text -> text.replace("noz0", "lo"));
         try (Cluster cluster = new Cluster(mix, SETTINGS, 23).start()) {
-            setIpv6OnNewDevices(cluster, false);
+            setIpv6OnNewDevices(cluster, /* enabled= */ false);
             for (final UnaryOperator<String> mistake : mistakes) {
                 reload(cluster, mistake.apply(IPV4));
             }

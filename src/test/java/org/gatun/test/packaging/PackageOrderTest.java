@@ -93,9 +93,9 @@ class PackageOrderTest {
                     gatun == Status.INSTALLED
                             ? this
                             : new State(corosync, Status.INSTALLED, corosync != Status.INSTALLED);
-                case REMOVE_GATUN -> new State(corosync, removed(gatun), false);
-                case PURGE_GATUN -> new State(corosync, Status.PURGED, false);
-                case PURGE_BOTH -> new State(Status.PURGED, Status.PURGED, false);
+                case REMOVE_GATUN -> new State(corosync, removed(gatun), /* isSwitched= */ false);
+                case PURGE_GATUN -> new State(corosync, Status.PURGED, /* isSwitched= */ false);
+                case PURGE_BOTH -> new State(Status.PURGED, Status.PURGED, /* isSwitched= */ false);
                 case SWITCH, SWITCH_BACK ->
                     succeeds(operation) ? new State(corosync, gatun, operation == Operation.SWITCH) : this;
             };
@@ -146,7 +146,7 @@ class PackageOrderTest {
                     .orThrow();
             final Set<Transition> covered = new HashSet<>();
             final List<Operation> history = new ArrayList<>();
-            State state = new State(Status.PURGED, Status.PURGED, false);
+            State state = new State(Status.PURGED, Status.PURGED, /* isSwitched= */ false);
             for (Optional<Operation> next = next(state, covered); next.isPresent(); next = next(state, covered)) {
                 history.add(next.get());
                 assertStep(root, state, history);

@@ -19,15 +19,15 @@ class LinearizabilityCheckerTest {
 
     private static Operation write(
             final String value, final long from, final long to, final long version, final String replaced) {
-        return Operation.invoked(value, true, from).returned(to, version, replaced, 100 + version);
+        return Operation.invoked(value, /* isWrite= */ true, from).returned(to, version, replaced, 100 + version);
     }
 
     private static Operation unknownWrite(final String value, final long from) {
-        return Operation.invoked(value, true, from);
+        return Operation.invoked(value, /* isWrite= */ true, from);
     }
 
     private static Operation read(final long from, final long to, final long version, final String value) {
-        return Operation.invoked("read" + from, false, from).returned(to, version, value, 0);
+        return Operation.invoked("read" + from, /* isWrite= */ false, from).returned(to, version, value, 0);
     }
 
     private static Operation withToken(final Operation write, final long token) {
@@ -147,7 +147,10 @@ class LinearizabilityCheckerTest {
                 20 a return 1 - 101
                 21 b return 2 a 1""");
         assertEquals(
-                List.of(FIRST, Operation.invoked("r", false, 11).failed("TIMEOUT"), unknownWrite("b", 12)),
+                List.of(
+                        FIRST,
+                        Operation.invoked("r", /* isWrite= */ false, 11).failed("TIMEOUT"),
+                        unknownWrite("b", 12)),
                 Operation.readAll(file));
     }
 }

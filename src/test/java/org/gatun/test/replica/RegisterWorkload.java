@@ -39,7 +39,8 @@ public final class RegisterWorkload implements AutoCloseable {
     private final List<Path> histories = new ArrayList<>();
     private int commands;
     /** The read that ended the previous section. */
-    private Operation lastRead = Operation.invoked("", false, 0).returned(0, 0, RegisterProgram.INITIAL_VALUE, 0);
+    private Operation lastRead =
+            Operation.invoked("", /* isWrite= */ false, 0).returned(0, 0, RegisterProgram.INITIAL_VALUE, 0);
     /** The writes of the previous section that had no result. They may still take effect. */
     private List<Operation> undecided = List.of();
 
@@ -123,7 +124,7 @@ public final class RegisterWorkload implements AutoCloseable {
     }
 
     private Operation read(final int node) {
-        final Operation read = Operation.invoked("last read on node " + node, false, System.nanoTime());
+        final Operation read = Operation.invoked("last read on node " + node, /* isWrite= */ false, System.nanoTime());
         final String reply = call(node, "read");
         if (!reply.matches("\\d+ \\S+")) {
             throw new AssertionError(read.id() + ": " + reply + "\n" + diagnosis());

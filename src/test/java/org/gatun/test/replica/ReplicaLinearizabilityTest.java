@@ -196,7 +196,7 @@ class ReplicaLinearizabilityTest {
         launch(4, 3);
         launch(5, 3);
         cluster.network().heal();
-        awaitLoss(lostNs, true);
+        awaitLoss(lostNs, /* hasSurvivor= */ true);
         assertEquals("lost, survivor=true", call(4, "initialize"));
 
         final List<Operation> lostState = new ArrayList<>(callsSince(stateBeganNs));
@@ -220,7 +220,7 @@ class ReplicaLinearizabilityTest {
         List.of(3, 4, 5).forEach(this::kill);
         final long lostNs = System.nanoTime();
         List.of(3, 4, 5).forEach(node -> launch(node, 3));
-        awaitLoss(lostNs, false);
+        awaitLoss(lostNs, /* hasSurvivor= */ false);
         LinearizabilityChecker.check(initialVersion, initialValue, callsSince(stateBeganNs));
         run(4, "recoverEmpty");
         beginState(0, RegisterProgram.INITIAL_VALUE);

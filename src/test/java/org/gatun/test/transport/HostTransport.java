@@ -46,7 +46,9 @@ final class HostTransport implements AutoCloseable, TransportListener {
         onHost(() -> {
             final int index = Errno.check("if_nametoindex", NetworkInterfaces.ifNametoindex("eth0"));
             transport.setInterface(
-                    0, new LocalInterface(settings.links().getFirst().bindAddress(), index, true, false));
+                    0,
+                    new LocalInterface(
+                            settings.links().getFirst().bindAddress(), index, /* up= */ true, /* needsJoin= */ false));
             transport.start(this, System.nanoTime());
             return null;
         });

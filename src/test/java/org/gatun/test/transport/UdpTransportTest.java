@@ -130,8 +130,8 @@ class UdpTransportTest {
         };
         final InetAddress group = InetAddress.ofLiteral(ipv6 ? "ff15::77" : "239.255.77.1");
         final boolean broadcast = kind == ClusterTransport.UDP_BROADCAST;
-        final LinkSettings link =
-                new LinkSettings(0, local.addresses().getFirst(), group, broadcast, PORT, 1, 0, false, 0, 0, 0, 0, 0);
+        final LinkSettings link = new LinkSettings(
+                0, local.addresses().getFirst(), group, broadcast, PORT, 1, 0, /* knetSctp= */ false, 0, 0, 0, 0, 0);
         final TotemTunables defaults = TotemTunables.of(new ConfigMap(), nodes.size());
         return new TotemSettings(transport, null, 0, defaults, null, nodes, local, List.of(link), null);
     }

@@ -102,11 +102,11 @@ class TestClusterTest {
     }
 
     private void assertQuorate(final int node, final Integer... members) {
-        assertQuorum(node, new QuorumState(true, List.of(members)));
+        assertQuorum(node, new QuorumState(/* isQuorate= */ true, List.of(members)));
     }
 
     private void assertInquorate(final int node, final Integer... members) {
-        assertQuorum(node, new QuorumState(false, List.of(members)));
+        assertQuorum(node, new QuorumState(/* isQuorate= */ false, List.of(members)));
     }
 
     private void assertQuorum(final int node, final QuorumState expected) {

@@ -31,7 +31,10 @@ public class CpgBenchmark extends OwnDeliveryBenchmark {
     @Setup
     public void start() throws Exception {
         running = engine.start();
-        cpg = Cpg.open(running.endpoint(), (nodeId, pid, segment, offset, length) -> delivered++, false);
+        cpg = Cpg.open(
+                running.endpoint(),
+                (nodeId, pid, segment, offset, length) -> delivered++,
+                /* initialTotemConfiguration= */ false);
         while (!isAccepted(cpg.join(GROUP))) {
             Thread.onSpinWait();
         }

@@ -92,11 +92,11 @@ public final class DurableCommitBenchmark extends ThreeNodeComparison {
             if (!isLastUse) {
                 return;
             }
-            final int killed = outage("leader killed", false);
+            final int killed = outage("leader killed", /* killsEngine= */ false);
             if (hasDaemons()) {
                 start(network.host(killed)).awaitReady();
                 warmUp(warmup / 4);
-                outage("leader and its engine killed", true);
+                outage("leader and its engine killed", /* killsEngine= */ true);
             }
         }
 

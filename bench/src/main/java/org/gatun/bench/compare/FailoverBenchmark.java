@@ -57,18 +57,24 @@ public final class FailoverBenchmark extends Comparison {
 
     /** The fault injected into a node. */
     private enum Event {
-        KILL("an engine is killed", true, EngineUnderTest::kill),
-        HOST("a host is dead", true, engine -> {
-            // Take the interface down first, or the peers would be notified of the process exit.
-            engine.host().setInterfaceUp(false);
-            engine.kill();
-        }),
-        STOP("an engine is stopped", true, EngineUnderTest::stop),
-        PAUSE("an engine pauses for " + PAUSE_S + " s", false, engine -> {
-            engine.pause();
-            sleep(PAUSE_S);
-            engine.resume();
-        });
+        KILL("an engine is killed", /* leaves= */ true, EngineUnderTest::kill),
+        HOST(
+                "a host is dead",
+                /* leaves= */ true,
+                engine -> {
+                    // Take the interface down first, or the peers would be notified of the process exit.
+                    engine.host().setInterfaceUp(false);
+                    engine.kill();
+                }),
+        STOP("an engine is stopped", /* leaves= */ true, EngineUnderTest::stop),
+        PAUSE(
+                "an engine pauses for " + PAUSE_S + " s",
+                /* leaves= */ false,
+                engine -> {
+                    engine.pause();
+                    sleep(PAUSE_S);
+                    engine.resume();
+                });
 
         private final String text;
         /** Whether the node is expected to be removed from the ring. */

@@ -53,10 +53,10 @@ final class NetworkPlot {
             new Color(0xd55e00),
             new Color(0x999933));
     private static final List<Panel> PANELS = List.of(
-            new Panel(Metric.TRIP_P50_MS, "", "round trip p50", true),
-            new Panel(Metric.TRIP_P99_MS, "", "round trip p99", true),
-            new Panel(Metric.OWN_P50_MS, "", "self-delivery p50", false),
-            new Panel(Metric.OWN_P99_MS, "", "self-delivery p99", false));
+            new Panel(Metric.TRIP_P50_MS, "", "round trip p50", /* hasLimit= */ true),
+            new Panel(Metric.TRIP_P99_MS, "", "round trip p99", /* hasLimit= */ true),
+            new Panel(Metric.OWN_P50_MS, "", "self-delivery p50", /* hasLimit= */ false),
+            new Panel(Metric.OWN_P99_MS, "", "self-delivery p99", /* hasLimit= */ false));
 
     static {
         System.setProperty("java.awt.headless", "true");
@@ -119,7 +119,7 @@ final class NetworkPlot {
         final List<Panel> loads = results.rows().stream()
                 .map(row -> row.substring(row.indexOf(' ')))
                 .distinct()
-                .map(suffix -> new Panel(Metric.WRITES_PER_S, suffix, suffix.strip() + ",", false))
+                .map(suffix -> new Panel(Metric.WRITES_PER_S, suffix, suffix.strip() + ",", /* hasLimit= */ false))
                 .toList();
         final JFreeChart chart = chart(
                 results,

@@ -33,8 +33,13 @@ final class QueueFixture extends SequencedQueue {
         final Path directory = Files.createTempDirectory(Path.of("/dev/shm"), "gatun-stress-");
         final String base = directory.resolve("queue").toString();
         final SharedMemoryQueue reader = SharedMemoryQueue.create(
-                base, LENGTH, QueueLayout.userBytes(true), ProcessSyscalls.getuid(), ProcessSyscalls.getgid());
-        final SharedMemoryQueue writer = SharedMemoryQueue.open(base, LENGTH, QueueLayout.userBytes(true), true);
+                base,
+                LENGTH,
+                QueueLayout.userBytes(/* onDemandWakeUps= */ true),
+                ProcessSyscalls.getuid(),
+                ProcessSyscalls.getgid());
+        final SharedMemoryQueue writer = SharedMemoryQueue.open(
+                base, LENGTH, QueueLayout.userBytes(/* onDemandWakeUps= */ true), /* writer= */ true);
         Files.delete(Path.of(base + "-header"));
         Files.delete(Path.of(base + "-data"));
         Files.delete(directory);

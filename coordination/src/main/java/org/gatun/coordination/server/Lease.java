@@ -19,7 +19,7 @@ record Lease(long durationMs, long index, boolean isRevoked, long appliedNs) {
     }
 
     Lease revoked() {
-        return new Lease(durationMs, index, true, appliedNs);
+        return new Lease(durationMs, index, /* isRevoked= */ true, appliedNs);
     }
 
     long ageMs() {

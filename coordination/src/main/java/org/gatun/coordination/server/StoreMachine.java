@@ -101,8 +101,8 @@ final class StoreMachine implements StateMachine {
         if (createdIndex == 0) {
             createdIndex = index;
         } else {
-            keys.store(new KeyValue(ReservedKeys.BARRIER, index, "", Wire.EMPTY, false));
-            leases.put(ReservedKeys.BARRIER, new Lease(longestMs, index, true));
+            keys.store(new KeyValue(ReservedKeys.BARRIER, index, "", Wire.EMPTY, /* isDeleted= */ false));
+            leases.put(ReservedKeys.BARRIER, new Lease(longestMs, index, /* isRevoked= */ true));
         }
         keys.restartHistory(index);
     }
@@ -149,7 +149,7 @@ final class StoreMachine implements StateMachine {
     }
 
     private Reply renew(final String session, final long durationMs) {
-        leases.put(session, new Lease(durationMs, position.index(), false));
+        leases.put(session, new Lease(durationMs, position.index(), /* isRevoked= */ false));
         return Reply.of(durationMs, List.of());
     }
 
@@ -166,7 +166,7 @@ final class StoreMachine implements StateMachine {
                 deletions.add(deletionOf(session.key()));
                 changes += 1 + keys.ownedBy(session.key()).size();
             } else {
-                leases.put(session.key(), new Lease(0, position.index(), true));
+                leases.put(session.key(), new Lease(0, position.index(), /* isRevoked= */ true));
             }
         }
         return write(deletions);
@@ -190,7 +190,7 @@ final class StoreMachine implements StateMachine {
                     return Reply.failure(
                             Status.FULL, "the session already has " + MAX_KEYS_PER_SESSION + " keys or locks");
                 }
-                changes.add(new KeyValue(key, index, write.session(), write.value(), false));
+                changes.add(new KeyValue(key, index, write.session(), write.value(), /* isDeleted= */ false));
             } else if (keys.get(key) != null) {
                 keys.ownedBy(key).forEach(owned -> changes.add(KeyValue.deletion(owned, index, key)));
                 changes.add(KeyValue.deletion(key, index, write.session()));
@@ -212,7 +212,7 @@ final class StoreMachine implements StateMachine {
                     isReserved
                             ? "the store has too many sessions and locks"
                             : "the write would exceed the store's quota of " + quota + " bytes, of which "
-                                    + keys.bytes(false)
+                                    + keys.bytes(/* isReserved= */ false)
                                     + " are in use. Delete keys, or raise the quota of every server");
         }
         final long before = keys.revision();
@@ -244,7 +244,7 @@ final class StoreMachine implements StateMachine {
         try {
             final long sum = (former == null ? 0 : former.number()) + request.argument();
             final byte[] value = Long.toString(sum).getBytes(US_ASCII);
-            return commit(List.of(new KeyValue(request.key(), position.index(), "", value, false)))
+            return commit(List.of(new KeyValue(request.key(), position.index(), "", value, /* isDeleted= */ false)))
                     .andThen(() -> Reply.of(sum, List.of()));
         } catch (final NumberFormatException e) {
             return Reply.notANumber(request.key());
@@ -300,11 +300,12 @@ final class StoreMachine implements StateMachine {
                                 .toList());
             case USAGE -> {
                 final byte[] sizes = ByteBuffer.allocate(3 * Long.BYTES)
-                        .putLong(keys.bytes(false))
+                        .putLong(keys.bytes(/* isReserved= */ false))
                         .putLong(quota())
                         .putLong(longestLeaseMs())
                         .array();
-                yield Reply.of(keys.revision(), List.of(new KeyValue("", keys.revision(), "", sizes, false)));
+                yield Reply.of(
+                        keys.revision(), List.of(new KeyValue("", keys.revision(), "", sizes, /* isDeleted= */ false)));
             }
             case GET, PING -> {
                 final KeyValue entry = keys.get(key);
@@ -388,7 +389,7 @@ final class StoreMachine implements StateMachine {
     private void restoreBackup(final DataInputStream in) throws IOException {
         position = Position.UNKNOWN;
         createdIndex = 1;
-        leases.put(ReservedKeys.BARRIER, new Lease(in.readLong(), 0, true));
+        leases.put(ReservedKeys.BARRIER, new Lease(in.readLong(), 0, /* isRevoked= */ true));
         replies = new ReplyCache();
         while (in.readBoolean()) {
             keys.store(KeyValue.read(in));

@@ -19,7 +19,7 @@ public record KeyValue(String key, long revision, String session, byte[] value, 
     private static final int OVERHEAD_BYTES = 192;
 
     public static KeyValue deletion(final String key, final long revision, final String session) {
-        return new KeyValue(key, revision, session, Wire.EMPTY, true);
+        return new KeyValue(key, revision, session, Wire.EMPTY, /* isDeleted= */ true);
     }
 
     /** Returns the bytes that this entry counts towards a quota. */
@@ -61,6 +61,6 @@ public record KeyValue(String key, long revision, String session, byte[] value, 
         final int length = in.readInt();
         return length == DELETED
                 ? deletion(key, revision, session)
-                : new KeyValue(key, revision, session, Wire.readBytes(in, length), false);
+                : new KeyValue(key, revision, session, Wire.readBytes(in, length), /* isDeleted= */ false);
     }
 }

@@ -97,9 +97,9 @@ public record Reply(Status status, String message, long number, List<KeyValue> e
         return switch (status) {
             case SESSION_ENDED -> new GatunException(message, CsError.CONTEXT_NOT_FOUND);
             case REVISION_UNAVAILABLE -> new GatunException(message, CsError.NAME_NOT_FOUND);
-            case STATE_LOST, OTHER_STATE -> new StateLostException(message, false);
+            case STATE_LOST, OTHER_STATE -> new StateLostException(message, /* hasSurvivor= */ false);
             case FULL -> new GatunException(message, CsError.NO_SPACE);
-            case STATE_LOST_WITH_SURVIVOR -> new StateLostException(message, true);
+            case STATE_LOST_WITH_SURVIVOR -> new StateLostException(message, /* hasSurvivor= */ true);
             case OK, PARTIAL, FAILED -> new GatunException(message, CsError.FAILED_OPERATION);
         };
     }

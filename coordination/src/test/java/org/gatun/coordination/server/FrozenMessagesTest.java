@@ -95,8 +95,8 @@ final class FrozenMessagesTest {
             messages.put("call-" + op, frameOf(new Call(CLIENT, 24, 22, SEEN, request), Call::write, Call::read));
         }
         final List<KeyValue> entries = List.of(
-                new KeyValue("owned", 25, SESSION, "value".getBytes(US_ASCII), false),
-                new KeyValue("gone", 26, "", Wire.EMPTY, true));
+                new KeyValue("owned", 25, SESSION, "value".getBytes(US_ASCII), /* isDeleted= */ false),
+                new KeyValue("gone", 26, "", Wire.EMPTY, /* isDeleted= */ true));
         for (final Status status : Status.values()) {
             final Reply reply = status == Status.OK ? Reply.of(27, entries) : Reply.failure(status, "why");
             messages.put("response-" + status, frameOf(new Response(24, SEEN, reply), Response::write, Response::read));
@@ -107,7 +107,7 @@ final class FrozenMessagesTest {
     /** The content is decoded once, so that its reader is tested too. */
     private static <T> Message frameOf(final T content, final Wire.Writer<T> writer, final Wire.Reader<T> reader) {
         final T decoded = Wire.decode(ByteBuffer.wrap(Wire.encode(content, writer)), reader);
-        return new Message.Frame(21, 28, 29, true, Wire.encode(decoded, writer));
+        return new Message.Frame(21, 28, 29, /* isLast= */ true, Wire.encode(decoded, writer));
     }
 
     /** Returns what the current code writes: the messages, and then the commands, results and snapshot of a store. */

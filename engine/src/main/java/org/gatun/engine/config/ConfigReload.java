@@ -125,7 +125,7 @@ public final class ConfigReload {
     public static ConfigReload compare(
             final ConfigFile file, final EffectiveConfig before, final HostResolver host, final boolean followsPeers)
             throws ConfigurationException {
-        final ReloadRules.Conditions noRing = new ReloadRules.Conditions(Map.of(), false, "", 0);
+        final ReloadRules.Conditions noRing = new ReloadRules.Conditions(Map.of(), /* isGatunOnly= */ false, "", 0);
         return new ConfigReload(
                 file,
                 before,

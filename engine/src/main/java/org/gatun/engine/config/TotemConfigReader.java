@@ -61,7 +61,7 @@ public final class TotemConfigReader {
 
     /** Creates a reader for startup that finds the local node by the host's names and addresses. */
     public TotemConfigReader(final ConfigFile file, final HostResolver host) {
-        this(file, host, null, 0, false);
+        this(file, host, null, 0, /* allowsUnresolvedPeers= */ false);
     }
 
     /** Creates a reader. For a reload, {@code before} holds the running engine's settings; otherwise it is null. */
@@ -86,7 +86,7 @@ public final class TotemConfigReader {
      */
     public static TotemConfigReader forEmbeddedEngine(
             final ConfigFile file, final HostResolver host, final int nodeId) {
-        return new TotemConfigReader(file, host, null, nodeId, true);
+        return new TotemConfigReader(file, host, null, nodeId, /* allowsUnresolvedPeers= */ true);
     }
 
     /** Returns warnings about ignored or deprecated settings, for the caller to log. */

@@ -65,7 +65,7 @@ public final class FileRingIdStore implements RingIdStore {
         target = initial + RESERVE_AHEAD;
         written = initial;
         // The first ring may form immediately, so write synchronously and leave only the fsync to the writer thread.
-        write(target, false);
+        write(target, /* force= */ false);
         thread = Thread.ofPlatform().name("ring-id").daemon().start(this::runWriter);
     }
 
@@ -126,7 +126,7 @@ public final class FileRingIdStore implements RingIdStore {
         while (true) {
             final boolean isLast = isClosed;
             final long next = target;
-            if (next != persisted && write(next, true)) {
+            if (next != persisted && write(next, /* force= */ true)) {
                 persisted = next;
             } else if (isLast) {
                 return;

@@ -58,7 +58,14 @@ record NodelistDirectory(Supplier<TotemSettings> settings, KnetLinkStatusSource 
             final int mtu = settings.get().parameters().netMtu();
             final List<Link> only = addresses(nodeId).stream()
                     .limit(1)
-                    .map(address -> new Link(0, true, isMember, false, mtu, IpAddressFormatter.of(address), ""))
+                    .map(address -> new Link(
+                            0,
+                            /* enabled= */ true,
+                            isMember,
+                            /* dynamicallyConnected= */ false,
+                            mtu,
+                            IpAddressFormatter.of(address),
+                            ""))
                     .toList();
             return new Status(isMember, only);
         }

@@ -23,17 +23,17 @@ public record ClientRequestType(
     /** Returns an entry for a request that is exempt from flow control. */
     public static ClientRequestType unthrottled(
             final int minimumLength, final BiConsumer<ClientSession, MessageReader> handler) {
-        return new ClientRequestType(handler, minimumLength, false, true);
+        return new ClientRequestType(handler, minimumLength, /* flowControlled= */ false, /* hasResponse= */ true);
     }
 
     /** Returns an entry for a request that is subject to flow control. */
     public static ClientRequestType flowControlled(
             final int minimumLength, final BiConsumer<ClientSession, MessageReader> handler) {
-        return new ClientRequestType(handler, minimumLength, true, true);
+        return new ClientRequestType(handler, minimumLength, /* flowControlled= */ true, /* hasResponse= */ true);
     }
 
     /** Returns this entry for a request that never gets a response. */
     public ClientRequestType withoutResponse() {
-        return new ClientRequestType(handler, minimumLength, flowControlled, false);
+        return new ClientRequestType(handler, minimumLength, flowControlled, /* hasResponse= */ false);
     }
 }

@@ -148,7 +148,9 @@ public final class EventSequencer {
             client.isInformed = true;
             manager.loaded().forEach(service -> service.reportQuorumLoss(session.pid()));
         }
-        if (client == null || (client.waiting.isEmpty() && admit(session.pid(), client, kind, isContested, false))) {
+        if (client == null
+                || (client.waiting.isEmpty()
+                        && admit(session.pid(), client, kind, isContested, /* isOverdue= */ false))) {
             session.event(head, 0, headLength, body, offset, length);
             return;
         }
@@ -166,7 +168,7 @@ public final class EventSequencer {
             // The connections have larger queues, and disconnect a client that exceeds them.
             final int pid =
                     Collections.max(clients.keySet(), Comparator.comparingLong(id -> clients.get(id).waitingBytes));
-            sendWaiting(pid, clients.get(pid), true);
+            sendWaiting(pid, clients.get(pid), /* isFull= */ true);
         }
     }
 
@@ -204,7 +206,7 @@ public final class EventSequencer {
 
     private void poll() {
         clients.forEach((pid, client) -> {
-            sendWaiting(pid, client, false);
+            sendWaiting(pid, client, /* isFull= */ false);
             if (!areMessagesContested && client.waiting.isEmpty()) {
                 client.mayHaveUnreadContested &= hasUnread(pid, Service::deliversMessages) && !isOverdue(client);
             }

@@ -66,7 +66,7 @@ class ConfigReloadTest {
     }
 
     private ConfigReload prepare() throws ConfigurationException {
-        return ConfigReload.prepare(ConfigFile.read(path), effective, host, false, conditions());
+        return ConfigReload.prepare(ConfigFile.read(path), effective, host, /* followsPeers= */ false, conditions());
     }
 
     private ReloadRules.Conditions conditions() {
@@ -121,7 +121,8 @@ class ConfigReloadTest {
 
     private String successors(final String totem, final String nodelist) throws Exception {
         write(totem, nodelist);
-        return Arrays.toString(ConfigReload.successors(ConfigFile.read(path), effective, host, false, conditions()));
+        return Arrays.toString(ConfigReload.successors(
+                ConfigFile.read(path), effective, host, /* followsPeers= */ false, conditions()));
     }
 
     @Test

@@ -38,7 +38,13 @@ class SettingsTest {
     void shouldLogInfoToStderrAndSyslogByDefault() throws ConfigurationException {
         assertEquals(
                 new LoggingSettings(
-                        LoggingSettings.Timestamp.HIRES, false, false, true, LogTarget.DEFAULT, Map.of(), null),
+                        LoggingSettings.Timestamp.HIRES,
+                        /* fileline= */ false,
+                        /* functionName= */ false,
+                        /* blackbox= */ true,
+                        LogTarget.DEFAULT,
+                        Map.of(),
+                        null),
                 logging(""));
         final LogTarget target = logging("").target("CPG");
         assertTrue(target.toStderr() && target.toSyslog() && !target.toLogfile());

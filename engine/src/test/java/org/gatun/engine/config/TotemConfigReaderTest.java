@@ -131,10 +131,10 @@ class TotemConfigReaderTest {
                         50,
                         50,
                         17,
-                        false,
-                        false,
+                        /* isWindowSizeSet= */ false,
+                        /* isMaxMessagesSet= */ false,
                         5,
-                        false,
+                        /* cancelTokenHoldOnRetransmit= */ false,
                         Map.of(1, 1),
                         TieBreaker.NONE),
                 read("transport: udpu", LOCAL).parameters());

@@ -78,7 +78,7 @@ class ConfigFileMonitorTest {
         final ConfigFile file = ConfigFile.read(path);
         running = new EffectiveConfig(file.keys(), new TotemConfigReader(file, host).read());
         monitor = new ConfigFileMonitor(() -> running, () -> reported = monitor.findings());
-        reader = new ConfigFileMonitor.Reader(path, host, false);
+        reader = new ConfigFileMonitor.Reader(path, host, /* isEmbedded= */ false);
         assertEquals(Map.of(), poll(2));
     }
 

@@ -74,7 +74,7 @@ final class DeliveryQueueTest {
 
     /** Returns as soon as the ring has queued the configuration changes. */
     private void installRing() {
-        ring.onInterfaceChange(true, nowNs);
+        ring.onInterfaceChange(/* up= */ true, nowNs);
         while (ring.state() != RingState.OPERATIONAL) {
             ring.doWork(nowNs += 1_000_000);
         }
@@ -233,7 +233,8 @@ final class DeliveryQueueTest {
         packet(0, 0, LAST_OF_SYNCHRONISATION);
         packet(1, 0, 5);
         deliveries.onSynchronisation();
-        deliveries.onConfigurationChange(false, new RingId(1, 12), new int[] {1, SENDER}, new int[0], new int[0]);
+        deliveries.onConfigurationChange(
+                /* transitional= */ false, new RingId(1, 12), new int[] {1, SENDER}, new int[0], new int[0]);
         packet(0, 0, LAST_OF_SYNCHRONISATION);
         packet(0, 1, 6);
         deliveries.drain();

@@ -88,7 +88,14 @@ class PeerAddressMonitorTest {
 
         @Override
         public LinkState state(final KnetLink link) {
-            return new LinkState(link.link(), true, link.nodeId() == 2 && up.contains(link.link()), false, 0, "", "");
+            return new LinkState(
+                    link.link(),
+                    /* enabled= */ true,
+                    link.nodeId() == 2 && up.contains(link.link()),
+                    /* dynamic= */ false,
+                    0,
+                    "",
+                    "");
         }
 
         @Override

@@ -139,8 +139,11 @@ final class ClientRequestDispatcherTest {
         final TestNode other = new TestNode(ring, 2, new Service(CPG, "one-way", "a one-way service", "one-way") {
             @Override
             public void start(final ServiceContext context) {
-                context.onRequests(
-                        new ClientRequestType((session, request) -> handled[0]++, RequestHeader.LENGTH, true, false));
+                context.onRequests(new ClientRequestType(
+                        (session, request) -> handled[0]++,
+                        RequestHeader.LENGTH,
+                        /* flowControlled= */ true,
+                        /* hasResponse= */ false));
             }
         });
         ring.install(1, 2);

@@ -274,7 +274,7 @@ final class SynchroniserTest {
         ring.run();
         one.delivered.clear();
 
-        one.synchroniser.onConfigurationChange(false, new RingId(1, 5), new int[] {1});
+        one.synchroniser.onConfigurationChange(/* isTransitional= */ false, new RingId(1, 5), new int[] {1});
         ring.run();
 
         assertEquals(

@@ -121,7 +121,16 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     public Status status(final int nodeId, final boolean isMember) {
         return nodeId > 9
                 ? null
-                : new Status(true, List.of(new Link(0, true, true, false, 1410, "10.77.0." + nodeId, "")));
+                : new Status(
+                        /* reachable= */ true,
+                        List.of(new Link(
+                                0,
+                                /* enabled= */ true,
+                                /* connected= */ true,
+                                /* dynamicallyConnected= */ false,
+                                1410,
+                                "10.77.0." + nodeId,
+                                "")));
     }
 
     @Override

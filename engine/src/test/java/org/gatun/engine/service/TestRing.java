@@ -173,7 +173,12 @@ public final class TestRing {
             final byte[] unaligned = new byte[message.bytes.length + 5];
             System.arraycopy(message.bytes, 0, unaligned, 5, message.bytes.length);
             to.listener.onDeliver(
-                    message.group, nodeId, MemorySegment.ofArray(unaligned), 5, message.bytes.length, false);
+                    message.group,
+                    nodeId,
+                    MemorySegment.ofArray(unaligned),
+                    5,
+                    message.bytes.length,
+                    /* foreignOrder= */ false);
         }
     }
 
@@ -209,9 +214,9 @@ public final class TestRing {
                     .filter(other -> before.containsKey(other) && Arrays.equals(before.get(other), node.members))
                     .toArray();
             node.listener.onConfigurationChange(
-                    true, ringId, transitional, without(node.members, transitional), new int[0]);
+                    /* transitional= */ true, ringId, transitional, without(node.members, transitional), new int[0]);
             node.listener.onConfigurationChange(
-                    false, ringId, members.clone(), new int[0], without(members, transitional));
+                    /* transitional= */ false, ringId, members.clone(), new int[0], without(members, transitional));
         }
         for (final int member : members) {
             nodes.get(member).members = members.clone();

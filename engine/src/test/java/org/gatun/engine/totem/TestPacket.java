@@ -24,6 +24,6 @@ public final class TestPacket extends Frame {
 
     /** Creates a little-endian packet. */
     public TestPacket(final int nodeId, final byte[] payload) {
-        this(nodeId, MemorySegment.ofArray(payload), false);
+        this(nodeId, MemorySegment.ofArray(payload), /* isBigEndian= */ false);
     }
 }

@@ -305,7 +305,7 @@ public final class IpcClient implements AutoCloseable {
      * then makes a system call, except that an idle connection checks for a crash every 10 ms.
      */
     public int pollEvent() {
-        return peekEvent(0, false);
+        return peekEvent(0, /* mayBlock= */ false);
     }
 
     private int peekEvent(final int timeoutMs, final boolean mayBlock) {

@@ -41,7 +41,7 @@ public final class SamChannel implements AutoCloseable {
 
     /** Creates a socket that listens on an abstract name, and returns its descriptor for {@link #accept}. */
     public static int listen(final String name) throws IpcException {
-        return createSocket(name, true);
+        return createSocket(name, /* isListener= */ true);
     }
 
     /** Waits for the next connection on a listening socket and returns its channel, or {@code null} on failure. */
@@ -52,7 +52,7 @@ public final class SamChannel implements AutoCloseable {
 
     /** Connects to the supervisor at an abstract name. */
     public static SamChannel connect(final String name) throws IpcException {
-        return new SamChannel(createSocket(name, false));
+        return new SamChannel(createSocket(name, /* isListener= */ false));
     }
 
     private static int createSocket(final String name, final boolean isListener) throws IpcException {

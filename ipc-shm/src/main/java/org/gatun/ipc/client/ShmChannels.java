@@ -62,9 +62,10 @@ final class ShmChannels implements ClientChannels {
         final int userBytes = QueueLayout.userBytes(onDemandWakeUps);
         final String requestBase = HandshakeMessages.requestName(response);
         try {
-            requests = open(requestBase, size, userBytes, true);
-            responses = open(HandshakeMessages.responseName(response), size, 0, false);
-            events = open(HandshakeMessages.eventName(response), size, onDemandWakeUps ? userBytes : 0, false);
+            requests = open(requestBase, size, userBytes, /* writer= */ true);
+            responses = open(HandshakeMessages.responseName(response), size, 0, /* writer= */ false);
+            events = open(
+                    HandshakeMessages.eventName(response), size, onDemandWakeUps ? userBytes : 0, /* writer= */ false);
         } catch (final IpcException e) {
             queues.forEach(SharedMemoryQueue::close);
             throw e;

@@ -53,7 +53,7 @@ final class SocketChannels implements ClientChannels {
     }
 
     private DatagramSocket connect(final String name, final String peerName, final int size) throws IpcException {
-        final DatagramSocket socket = DatagramSocket.open(name, peerName, false, size);
+        final DatagramSocket socket = DatagramSocket.open(name, peerName, /* passCredentials= */ false, size);
         sockets.add(socket);
         IpcException.check("connect @" + peerName, socket.connect());
         return socket;

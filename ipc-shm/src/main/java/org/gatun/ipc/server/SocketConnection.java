@@ -42,11 +42,12 @@ final class SocketConnection extends IpcConnection {
         try {
             control = SocketTransportControlFile.create(controlPath, uid(), gid());
             directory.onRemove(control::closeAndRemove);
-            requestSocket = DatagramSocket.open(base + "-request", base + "-response", true, size);
+            requestSocket =
+                    DatagramSocket.open(base + "-request", base + "-response", /* passCredentials= */ true, size);
             directory.onRemove(requestSocket::close);
             // Reject passed descriptors, as on the listening socket.
             Sockets.setsockopt(requestSocket.fd(), LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSRIGHTS, 0);
-            eventSocket = DatagramSocket.open(base + "-event-tx", base + "-event", false, size);
+            eventSocket = DatagramSocket.open(base + "-event-tx", base + "-event", /* passCredentials= */ false, size);
             directory.onRemove(eventSocket::close);
             directory.transferOwnership();
         } catch (final IpcException e) {

@@ -85,7 +85,7 @@ class SharedMemoryQueueTest {
     @Test
     void shouldMatchLibqbHeaderLayout() throws Exception {
         final SharedMemoryQueue engine = create(SIZE);
-        final SharedMemoryQueue client = open(SIZE, true);
+        final SharedMemoryQueue client = open(SIZE, /* writer= */ true);
         assertEquals(1_052_672, Files.size(Path.of(base() + "-data")));
         assertEquals(8252, Files.size(Path.of(base() + "-header")));
         assertEquals("00 00 00 00 00 00 00 00 00 04 04 00", hex("-header", 0, 12));
@@ -110,7 +110,7 @@ class SharedMemoryQueueTest {
     @Test
     void shouldWriteAndReclaimTheRequestOfTheTestVector() throws Exception {
         final SharedMemoryQueue engine = create(SIZE);
-        final SharedMemoryQueue client = open(SIZE, true);
+        final SharedMemoryQueue client = open(SIZE, /* writer= */ true);
         put("02 00 00 00 00 00 00 00 20 01 00 00 00 00 00 00 0b 00 00 00 00 00 00 00 74 6f 74 65 6d 2e 74 6f 6b 65 6e");
         message.set(ValueLayout.JAVA_INT, 0x118, 16);
         assertEquals(0, client.write(message, 0, 288, null, 0, 0));
@@ -132,7 +132,7 @@ class SharedMemoryQueueTest {
     @Test
     void shouldWrapAroundWithMessagesOfAllLengths() throws Exception {
         final SharedMemoryQueue engine = create(4000);
-        final SharedMemoryQueue client = open(4000, true);
+        final SharedMemoryQueue client = open(4000, /* writer= */ true);
         final Random random = new Random(7);
         final byte[] sent = new byte[4000];
         for (int i = 0; i < 50_000; i++) {
@@ -155,7 +155,7 @@ class SharedMemoryQueueTest {
     @Test
     void shouldRejectWritesWhenFull() throws Exception {
         final SharedMemoryQueue engine = create(4000);
-        final SharedMemoryQueue client = open(4000, true);
+        final SharedMemoryQueue client = open(4000, /* writer= */ true);
         assertEquals(4096 - 12, client.capacity());
         assertEquals(-LinuxAbi.EAGAIN, client.write(message, 0, client.capacity() + 1, null, 0, 0));
         assertEquals(0, client.write(message, 0, client.capacity(), null, 0, 0));
@@ -232,7 +232,7 @@ class SharedMemoryQueueTest {
     @Test
     void shouldWakeBlockedReader() throws Exception {
         final SharedMemoryQueue engine = create(4000);
-        final SharedMemoryQueue client = open(4000, true);
+        final SharedMemoryQueue client = open(4000, /* writer= */ true);
         final Thread writer = new Thread(() -> {
             try (Arena own = Arena.ofConfined()) {
                 final MemorySegment text = own.allocate(16, 8);

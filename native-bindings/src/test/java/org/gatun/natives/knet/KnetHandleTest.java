@@ -175,7 +175,7 @@ class KnetHandleTest {
         assertEquals(-LinuxAbi.EBUSY, one.knet.removeHost(2));
         assertThrows(LinuxException.class, one.knet::close);
         assertEquals(0, one.knet.setForwarding(false));
-        assertEquals(0, one.knet.enableLink(2, 0, false));
+        assertEquals(0, one.knet.enableLink(2, 0, /* on= */ false));
         assertEquals(0, one.knet.clearLink(2, 0));
         assertEquals(0, one.knet.removeHost(2));
         assertEquals(0, one.knet.removeDataFd(one.fd));
@@ -224,7 +224,9 @@ class KnetHandleTest {
     void shouldWriteMessagesToTheLog() {
         assertEquals(
                 LinuxAbi.EINVAL,
-                assertThrows(LinuxException.class, () -> KnetHandle.open(1, -1, 0, false, new Node(1)))
+                assertThrows(
+                                LinuxException.class,
+                                () -> KnetHandle.open(1, -1, 0, /* privileged= */ false, new Node(1)))
                         .errno());
         final Node one = node(1, 2);
         final MemorySegment message = arena.allocate(KnetLog.SIZE);
@@ -279,7 +281,7 @@ class KnetHandleTest {
             peers = newPeers;
             Errno.check("pipe2", FileSyscalls.pipe2(pipe, LinuxAbi.O_NONBLOCK | LinuxAbi.O_CLOEXEC));
             logFd = pipe.get(ValueLayout.JAVA_INT, 0);
-            knet = KnetHandle.open(id, pipe.get(ValueLayout.JAVA_INT, 4), KnetLog.DEBUG, false, this);
+            knet = KnetHandle.open(id, pipe.get(ValueLayout.JAVA_INT, 4), KnetLog.DEBUG, /* privileged= */ false, this);
             fd = Errno.check("knet_handle_add_datafd", knet.addDataFd(0));
             assertEquals(0, knet.setForwarding(true));
             for (final int peer : peers) {
@@ -290,7 +292,7 @@ class KnetHandleTest {
                 assertEquals(0, knet.setPingTimers(peer, 0, 200, 2000, 2048));
                 assertEquals(-LinuxAbi.EINVAL, knet.setPingTimers(peer, 0, 0, 2000, 2048));
                 assertEquals(0, knet.setPongCount(peer, 0, 1));
-                assertEquals(0, knet.enableLink(peer, 0, true));
+                assertEquals(0, knet.enableLink(peer, 0, /* on= */ true));
             }
         }
 
@@ -349,7 +351,7 @@ class KnetHandleTest {
         @Override
         public void close() {
             for (final int peer : peers) {
-                knet.enableLink(peer, 0, false);
+                knet.enableLink(peer, 0, /* on= */ false);
                 knet.clearLink(peer, 0);
                 knet.removeHost(peer);
             }

@@ -110,7 +110,7 @@ public final class Applier {
         }
         try {
             final byte[] value = machine.apply(index, ByteBuffer.wrap(command));
-            return new Result(Objects.requireNonNullElse(value, EMPTY_RESULT), false, null);
+            return new Result(Objects.requireNonNullElse(value, EMPTY_RESULT), /* isFailure= */ false, null);
         } catch (final Exception e) {
             return failure("threw " + e, e);
         } catch (final Error e) {
@@ -147,7 +147,7 @@ public final class Applier {
     }
 
     private static Result failure(final String text, final Exception cause) {
-        return new Result(("the command " + text).getBytes(UTF_8), true, cause);
+        return new Result(("the command " + text).getBytes(UTF_8), /* isFailure= */ true, cause);
     }
 
     Results results(final long replica) {

@@ -364,7 +364,7 @@ public final class GroupReplica implements Replica {
 
     private byte[] commit(final SubmittedCommand submission, final Deadline deadline) {
         checkMayBlock();
-        enqueue(submission, deadline, true);
+        enqueue(submission, deadline, /* mayBlock= */ true);
         return awaitResult(submission, deadline);
     }
 

@@ -134,7 +134,10 @@ public final class DurableLogStore implements LogStore {
             if (snapshot != null) {
                 file.check(snapshot);
                 log.startAt(new LogTail(
-                        true, file.included, LogTail.read(snapshot.open()).epochs(), List.of()));
+                        /* hasState= */ true,
+                        file.included,
+                        LogTail.read(snapshot.open()).epochs(),
+                        List.of()));
             }
             // The committed entries may not fit the heap.
             try (Snapshot entries =

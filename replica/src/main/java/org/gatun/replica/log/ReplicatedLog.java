@@ -98,7 +98,7 @@ public final class ReplicatedLog {
 
     /** Returns what a snapshot begins with if it is queued now, with the uncommitted entries up to an index. */
     public LogTail tail(final long upTo) {
-        return new LogTail(true, committed, new TreeMap<>(epochs), entries(committed.index(), upTo));
+        return new LogTail(/* hasState= */ true, committed, new TreeMap<>(epochs), entries(committed.index(), upTo));
     }
 
     public void append(final LogEntry entry) {

@@ -589,8 +589,8 @@ public final class ReplicaCore {
         }
         if (start.hasState() && start.state().id() != own.state().id()) {
             // A survivor's last entries keep their indexes, at which the lost state may have committed other commands.
-            submissions.rejectSent(
-                    new StateLostException("the state was lost and recovered while this command was pending", true));
+            submissions.rejectSent(new StateLostException(
+                    "the state was lost and recovered while this command was pending", /* hasSurvivor= */ true));
         }
         final long recorded = start.voters().directoryOf(context.self.nodeId());
         if (hasEpoch && recorded != 0 && recorded != own.directory()) {

@@ -113,7 +113,7 @@ final class TransferSource {
                 entries.addAll(onHeap);
                 final Snapshot written = Snapshot.of(
                         context.settings.temporaryDirectory(),
-                        new LogTail(false, theirs, new TreeMap<>(), entries)::write);
+                        new LogTail(/* hasState= */ false, theirs, new TreeMap<>(), entries)::write);
                 context.host.update(() -> onPrepared(written));
             } catch (final IOException e) {
                 context.host.update(() -> fail(Status.FAILED, e.toString()));

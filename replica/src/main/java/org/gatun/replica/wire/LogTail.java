@@ -22,7 +22,8 @@ import java.util.TreeMap;
 public record LogTail(boolean hasState, LogPrefix committed, NavigableMap<Long, Long> epochs, List<LogEntry> entries) {
     /** Returns the tail of a state that has no entries. */
     public static LogTail at(final LogPrefix origin) {
-        return new LogTail(true, origin, new TreeMap<>(Map.of(origin.index(), origin.epochId())), List.of());
+        return new LogTail(
+                /* hasState= */ true, origin, new TreeMap<>(Map.of(origin.index(), origin.epochId())), List.of());
     }
 
     public static LogTail read(final InputStream in) throws IOException {

@@ -22,7 +22,7 @@ final class DeduplicationTableTest {
     private void apply(final long number, final long firstPending) {
         final Results results = table.begin(new Batch(REPLICA, number, firstPending, 1, new byte[0]));
         assertEquals(number, results.next());
-        results.add(new Result(new byte[] {(byte) number}, false, null));
+        results.add(new Result(new byte[] {(byte) number}, /* isFailure= */ false, null));
     }
 
     private void assertRetained(final Long... numbers) throws IOException {

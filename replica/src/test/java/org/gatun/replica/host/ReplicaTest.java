@@ -793,7 +793,7 @@ class ReplicaTest {
 
     @Test
     void shouldRefuseToRunOnCorosync() {
-        engines.getFirst().actAsCorosync(true);
+        engines.getFirst().actAsCorosync(/* enabled= */ true);
         final GatunException failure = assertThrows(GatunException.class, () -> replicate(1, new TextMachine()));
         assertEquals(CsError.NOT_SUPPORTED, failure.error());
     }

@@ -247,7 +247,8 @@ final class FrozenMessagesTest {
             member = new Member(node, pid, 1000L + pid);
             core = new ReplicaCore(new ReplicaContext(
                     machine,
-                    new ReplicaContext.Settings(VOTERS, false, Set.of(), temporary, 1 << 20, LOG_BYTES),
+                    new ReplicaContext.Settings(
+                            VOTERS, /* isReplacement= */ false, Set.of(), temporary, 1 << 20, LOG_BYTES),
                     null,
                     this,
                     () -> (long) step.hashCode() << Integer.SIZE | pid << 2,

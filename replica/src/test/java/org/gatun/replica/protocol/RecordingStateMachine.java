@@ -38,7 +38,7 @@ public final class RecordingStateMachine implements StateMachine {
     private boolean snapshotFails;
 
     public RecordingStateMachine() {
-        this(false);
+        this(/* savesRecovery= */ false);
     }
 
     /** Creates a machine whose snapshots may include the index of the last recovery, as a negative number. */

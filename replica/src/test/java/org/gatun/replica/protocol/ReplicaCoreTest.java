@@ -89,7 +89,7 @@ class ReplicaCoreTest {
     }
 
     private void callWrite(final SimulatedGroup.Process process) {
-        call(process, false);
+        call(process, /* isRead= */ false);
     }
 
     private boolean step(final SimulatedGroup group) {

@@ -341,7 +341,7 @@ class ReplicaRecoveryTest {
             process.machine.setSnapshotFails(false);
             resumeThreads(process);
             if (isDurable) {
-                process.disk.failAfter(-1, false);
+                process.disk.failAfter(-1, /* isKept= */ false);
             }
         }
         for (final int node : Set.copyOf(properDisks.keySet())) {

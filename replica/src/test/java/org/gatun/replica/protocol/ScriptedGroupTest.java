@@ -36,11 +36,11 @@ abstract class ScriptedGroupTest {
     }
 
     final void startDurable(final int nodes) {
-        start(nodes, true);
+        start(nodes, /* isDurable= */ true);
     }
 
     final void startInMemory(final int nodes) {
-        start(nodes, false);
+        start(nodes, /* isDurable= */ false);
     }
 
     static Map<Integer, Integer> partitions(final Integer... separated) {

@@ -50,7 +50,7 @@ final class SimulatedGroup {
     /** A simulated process that runs a replica, and initializes the state if there is none. */
     final class Process implements ReplicaHost {
         final Member member;
-        final RecordingStateMachine machine = new RecordingStateMachine(true);
+        final RecordingStateMachine machine = new RecordingStateMachine(/* savesRecovery= */ true);
         final ReplicaCore core;
         /** The process's disk, or {@code null}. */
         final SimulatedDisk disk;
@@ -319,17 +319,17 @@ final class SimulatedGroup {
     }
 
     void start(final int node, final int ownVoterCount) {
-        processes.put(node, new Process(newMember(node), ownVoterCount, false));
+        processes.put(node, new Process(newMember(node), ownVoterCount, /* isReplacement= */ false));
     }
 
     /** Starts a process whose directory may replace the one with which its node has voted. */
     void startReplacement(final int node) {
-        processes.put(node, new Process(newMember(node), voterCount, true));
+        processes.put(node, new Process(newMember(node), voterCount, /* isReplacement= */ true));
     }
 
     /** Starts a second process on a node, identified by {@code number} from then on. */
     void startSecond(final int node, final int number) {
-        processes.put(number, new Process(newMember(node), voterCount, false));
+        processes.put(number, new Process(newMember(node), voterCount, /* isReplacement= */ false));
     }
 
     /**

@@ -59,7 +59,7 @@ class PlainTransport extends SimTransport {
             return 0;
         }
         reported = true;
-        onInterfaceChange(true, nowNs);
+        onInterfaceChange(/* up= */ true, nowNs);
         return 1;
     }
 

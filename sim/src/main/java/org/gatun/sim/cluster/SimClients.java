@@ -320,7 +320,7 @@ public final class SimClients implements ClientServer {
     /** Crashes all group members, abandoning their in-flight messages. New clients replace them. */
     public void replaceAll() {
         while (!members.isEmpty()) {
-            members.removeLast().exit(false);
+            members.removeLast().exit(/* gracefully= */ false);
         }
         wake();
     }

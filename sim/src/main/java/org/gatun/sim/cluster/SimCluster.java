@@ -252,7 +252,7 @@ public final class SimCluster {
     public Fault begin(final Fault fault) {
         injected[fault.kind().ordinal()]++;
         datagrams = 0;
-        observer.fault(nowNs(), fault, true);
+        observer.fault(nowNs(), fault, /* begins= */ true);
         replayer.mark();
         switch (fault.kind()) {
             case FORGERY -> {
@@ -290,7 +290,7 @@ public final class SimCluster {
 
     /** Ends a fault now. */
     public void end(final Fault fault) {
-        observer.fault(nowNs(), fault, false);
+        observer.fault(nowNs(), fault, /* begins= */ false);
         if (fault.kind().isNetworkFault()) {
             network.repair(fault);
         } else {

@@ -109,14 +109,14 @@ public final class SimHost implements SimWorld.Host {
     /** Begins a fault of this host. */
     void begin(final Fault fault) {
         switch (fault.kind()) {
-            case PAUSE -> pause(true);
+            case PAUSE -> pause(/* isPaused= */ true);
             case SLOW_THREADS -> slowThreads = fault;
             case SLOW_CPU -> datagramNs = fault.level() * 1000L;
             case CLOCK_JUMP -> clock.jump(fault.level() * MS);
-            case DISK_FULL -> disk.full(true);
+            case DISK_FULL -> disk.full(/* isFull= */ true);
             case LATE_CLIENT -> clients.stopReading();
             case INTERFACE_CHANGE ->
-                engine.complete(nowNs(), () -> engine.transport.onInterfaceChange(true, engine.nanoTime()));
+                engine.complete(nowNs(), () -> engine.transport.onInterfaceChange(/* up= */ true, engine.nanoTime()));
             case CLIENT_LEAVE, CLIENT_CRASH -> clients.endOne(fault.kind() == FaultKind.CLIENT_LEAVE);
             default -> stop(fault);
         }
@@ -126,9 +126,9 @@ public final class SimHost implements SimWorld.Host {
     /** Ends a fault of this host. */
     void end(final Fault fault) {
         switch (fault.kind()) {
-            case PAUSE -> pause(false);
+            case PAUSE -> pause(/* isPaused= */ false);
             case SLOW_CPU -> datagramNs = 0;
-            case DISK_FULL -> disk.full(false);
+            case DISK_FULL -> disk.full(/* isFull= */ false);
             case LATE_CLIENT -> clients.resumeReading(fault.level() == 0);
             case DISK_LOSS -> disk.forget();
             case ENGINE_CHANGE -> kind = isGatun() ? ClusterPlan.Engine.C_STAND_IN : ClusterPlan.Engine.GATUN;
@@ -149,7 +149,7 @@ public final class SimHost implements SimWorld.Host {
             ring().leave();
             engine.transport.close();
         }
-        cluster.observer.quorum(nowNs(), id, 0, List.of(), false);
+        cluster.observer.quorum(nowNs(), id, 0, List.of(), /* quorate= */ false);
         if (engine.exitNotice != null && !fault.kind().crashesHost()) {
             final long exitNs = nowNs() + (fault.level() > 0 ? fault.level() * MS : random.nextInt(EXIT_NS));
             for (final int to : engine.exitNoticeRecipients) {

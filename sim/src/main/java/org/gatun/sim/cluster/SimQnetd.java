@@ -48,9 +48,11 @@ final class SimQnetd {
         final RingId winner = best.map(client -> client.ring).orElse(RingId.NONE);
         final List<SimQdevice> losers =
                 clients.stream().filter(client -> !client.ring.equals(winner)).toList();
-        losers.forEach(client -> client.onDecision(false));
+        losers.forEach(client -> client.onDecision(/* vote= */ false));
         if (losers.stream().noneMatch(SimQdevice::castsVote)) {
-            clients.stream().filter(client -> client.ring.equals(winner)).forEach(client -> client.onDecision(true));
+            clients.stream()
+                    .filter(client -> client.ring.equals(winner))
+                    .forEach(client -> client.onDecision(/* vote= */ true));
         }
     }
 }

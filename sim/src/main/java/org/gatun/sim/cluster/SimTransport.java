@@ -106,14 +106,14 @@ abstract class SimTransport implements RingTransport, TransportListener {
     @Override
     public final void onIdConflict(final NodeIdConflict kind, final int nodeId) {
         if (host.isGatun()) {
-            host.cluster.observer.duplicate(host.nowNs(), host.id, nodeId, false);
+            host.cluster.observer.duplicate(host.nowNs(), host.id, nodeId, /* excludes= */ false);
         }
     }
 
     @Override
     public final void onDuplicate(final int nodeId, final long nowNs) {
         if (host.isGatun()) {
-            host.cluster.observer.duplicate(host.nowNs(), host.id, nodeId, true);
+            host.cluster.observer.duplicate(host.nowNs(), host.id, nodeId, /* excludes= */ true);
             ring.onDuplicate(nodeId, nowNs);
         }
     }

@@ -44,7 +44,7 @@ public final class CheckReport {
         if (broken[property.ordinal()]++ == 0) {
             final List<TraceEvent> known =
                     Arrays.stream(events).filter(Objects::nonNull).toList();
-            counterexamples.put(property, new Counterexample(description, known, false));
+            counterexamples.put(property, new Counterexample(description, known, /* inPairs= */ false));
         }
     }
 
@@ -56,7 +56,7 @@ public final class CheckReport {
         final String description = "a cycle of " + pairs.size() / 2
                 + ": in each pair the first event is before the second, the next pair starts where it ends";
         broken[property.ordinal()]++;
-        counterexamples.putIfAbsent(property, new Counterexample(description, pairs, true));
+        counterexamples.putIfAbsent(property, new Counterexample(description, pairs, /* inPairs= */ true));
     }
 
     /** Marks properties that can be checked only after faults have ended and the system is idle. */

@@ -134,7 +134,7 @@ final class ClientEventCheck {
         report.exercised(EvsProperty.C6);
         undelivered.add(event.message);
         if (event.synchronising) {
-            report.check(EvsProperty.C9, false, "accepted while nodes synchronise", event);
+            report.check(EvsProperty.C9, /* holds= */ false, "accepted while nodes synchronise", event);
         }
     }
 

@@ -18,7 +18,7 @@ public final class EvsChecker {
     /** Checks the properties C1 to C9 of what CPG clients observed. */
     public static CheckReport checkClients(final Trace trace) {
         final CheckReport report = new CheckReport();
-        final TraceIndex index = new TraceIndex(trace, true);
+        final TraceIndex index = new TraceIndex(trace, /* ofClients= */ true);
         final boolean settled = index.processes.stream()
                 .allMatch(client -> client.kinds.contains(EventKind.SETTLED) || !client.isJoined());
         if (!settled) {
@@ -37,7 +37,7 @@ public final class EvsChecker {
     /** Checks the properties of what the ring's processes observed. */
     public static CheckReport checkRing(final Trace trace) {
         final CheckReport report = new CheckReport();
-        final TraceIndex index = new TraceIndex(trace, false);
+        final TraceIndex index = new TraceIndex(trace, /* ofClients= */ false);
         final boolean settled = index.processes.stream().allMatch(ProcessHistory::isAtRest);
         final boolean hasTokens = index.processes.stream().anyMatch(process -> process.kinds.contains(EventKind.TOKEN));
         new MessageIndexingPass(report).run(index);

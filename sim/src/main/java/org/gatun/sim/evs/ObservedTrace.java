@@ -94,7 +94,7 @@ public final class ObservedTrace {
             case "taken" -> acceptPending();
             case "refused" -> {
                 pending = null;
-                client.refused(group, false);
+                client.refused(group, /* synchronising= */ false);
             }
             case "got" -> {
                 final ProcessId sender = new ProcessId(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
@@ -131,7 +131,7 @@ public final class ObservedTrace {
 
     private void acceptPending() {
         if (pending != null) {
-            client.accepted(group, Long.parseLong(pending[1]), hash(pending[2]), false);
+            client.accepted(group, Long.parseLong(pending[1]), hash(pending[2]), /* synchronising= */ false);
             pending = null;
         }
     }

@@ -23,10 +23,10 @@ final class OrderCheck {
             report.exercised(EvsProperty.TOTAL_ORDER, receivers > 1 ? 1 : 0);
             report.exercised(EvsProperty.PARTIAL_ORDER, message.send == null ? 0 : receivers);
         }
-        final PrecedenceGraph merged = graph(index, true, true);
+        final PrecedenceGraph merged = graph(index, /* mergesChanges= */ true, /* mergesDeliveries= */ true);
         if (!merged.isAcyclic()) {
-            final PrecedenceGraph plain = graph(index, false, false);
-            final PrecedenceGraph changes = graph(index, true, false);
+            final PrecedenceGraph plain = graph(index, /* mergesChanges= */ false, /* mergesDeliveries= */ false);
+            final PrecedenceGraph changes = graph(index, /* mergesChanges= */ true, /* mergesDeliveries= */ false);
             if (!plain.isAcyclic()) {
                 report.cycle(EvsProperty.PARTIAL_ORDER, plain);
             } else if (!changes.isAcyclic()) {

@@ -57,7 +57,7 @@ final class ProcessEventCheck {
                 report.broken(EvsProperty.SEQUENTIAL, what, before, event);
             }
             if (!failed) {
-                ring.close(false, event);
+                ring.close(/* survived= */ false, event);
             }
             nextIndex = 0;
             failed = false;
@@ -106,7 +106,7 @@ final class ProcessEventCheck {
             transitions.compare(EvsProperty.FAILURE_ATOMICITY, current, next, stepUpTo(event.position));
         }
         if (!next.isTransitional()) {
-            ring.close(true, event);
+            ring.close(/* survived= */ true, event);
             ring.open(next);
         }
         current = next;
@@ -160,7 +160,7 @@ final class ProcessEventCheck {
         if (current != null) {
             process.failedIn.add(current.regular);
         }
-        ring.close(false, event);
+        ring.close(/* survived= */ false, event);
         failed = true;
     }
 }

@@ -59,7 +59,7 @@ final class TokenCheck {
                 case BURST -> burst = holding && token.ring.isRepresentative(process.id) ? 0 : -1;
                 case TOKEN -> accept(event);
                 case PASS -> pass(event);
-                case REPEAT -> count(event, true);
+                case REPEAT -> count(event, /* isAssigned= */ true);
                 case ASK -> checkRequest(event);
                 case LIMITS -> {
                     visitMax = event.maxPerVisit;

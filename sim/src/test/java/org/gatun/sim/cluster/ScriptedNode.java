@@ -202,11 +202,11 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     }
 
     public void resumeTimersFirst() {
-        resume(true);
+        resume(/* timersFirst= */ true);
     }
 
     public void resumeFramesFirst() {
-        resume(false);
+        resume(/* timersFirst= */ false);
     }
 
     private void resumeHost() {
@@ -250,12 +250,12 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
      * @return {@code false} if the queue is full
      */
     public boolean send(final int... values) {
-        return send(false, values);
+        return send(/* safe= */ false, values);
     }
 
     /** Queues a payload that is longer than an int. */
     public void sendBytes(final byte[] payload) {
-        queue(MemorySegment.ofArray(payload), false);
+        queue(MemorySegment.ofArray(payload), /* safe= */ false);
     }
 
     private void queue(final MemorySegment payload, final boolean safe) {
@@ -267,7 +267,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
 
     /** Queues each value as a safe message. */
     public boolean sendSafe(final int... values) {
-        return send(true, values);
+        return send(/* safe= */ true, values);
     }
 
     private boolean send(final boolean safe, final int... values) {

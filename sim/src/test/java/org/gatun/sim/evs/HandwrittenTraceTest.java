@@ -26,7 +26,7 @@ final class HandwrittenTraceTest {
     }
 
     private static void send(final ProcessTrace process, final int seq) {
-        process.send(0, seq, seq, false, seq);
+        process.send(0, seq, seq, /* safe= */ false, seq);
     }
 
     private static void deliver(final ProcessTrace process, final int origin, final int seq) {
@@ -100,11 +100,11 @@ final class HandwrittenTraceTest {
     @Test
     void shouldDetectDiscontinuousPrimaryComponent() {
         a.install(regular(1, 4), 1);
-        a.quorum(new RingId(1, 4), true);
+        a.quorum(new RingId(1, 4), /* quorate= */ true);
         a.install(regular(1, 8), 1, 2);
         b.install(regular(1, 8), 1, 2);
         b.install(regular(2, 12), 2);
-        b.quorum(new RingId(2, 12), true);
+        b.quorum(new RingId(2, 12), /* quorate= */ true);
         require(EvsProperty.PRIMARY_CONTINUOUS);
     }
 
@@ -130,7 +130,7 @@ final class HandwrittenTraceTest {
     @Test
     void shouldBeInconclusiveUntilTraceSettles() {
         all(1, 4);
-        a.send(0, 1, 1, true, 1);
+        a.send(0, 1, 1, /* safe= */ true, 1);
         deliver(a, 1, 1);
         assertEquals(Verdict.OPEN, require().verdict(EvsProperty.SAFE));
         a.settled();

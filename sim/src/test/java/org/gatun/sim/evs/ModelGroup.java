@@ -126,7 +126,7 @@ final class ModelGroup {
             final ProcessId id = List.copyOf(partition.members).get(random.nextInt(partition.members.size()));
             final long counter = client(id).size();
             final long hash = random.nextLong();
-            client(id).accepted(group, counter, hash, false);
+            client(id).accepted(group, counter, hash, /* synchronising= */ false);
             final List<ProcessId> members = List.copyOf(partition.members);
             partition.pendingDeliveries.add(() -> {
                 for (final ProcessId to : members) {
@@ -184,7 +184,7 @@ final class ModelGroup {
                     .toList();
             final List<ProcessId> all = List.copyOf(partition.members);
             for (final ProcessId id : stay) {
-                client(id).refused(group, true);
+                client(id).refused(group, /* synchronising= */ true);
                 if (!left.isEmpty()) {
                     client(id).view(group, partition.ring, stay, left, List.of());
                 }

@@ -24,7 +24,7 @@ final class ModelNode {
         alive = true;
         ring = null;
         trace.begin(++incarnation);
-        trace.limits(50, 17, true);
+        trace.limits(50, 17, /* whileParked= */ true);
     }
 
     void enter(final ModelRing next) {
@@ -42,7 +42,7 @@ final class ModelNode {
 
     void takeToken() {
         if (isTokenVisible()) {
-            trace.token(ring.id, ring.tokenSeq, ring.highestSeq(), ring.aru, false);
+            trace.token(ring.id, ring.tokenSeq, ring.highestSeq(), ring.aru, /* parked= */ false);
             final int aru = received.nextClearBit(0);
             for (int position = aru; position < ring.messages.size(); position = received.nextClearBit(position + 1)) {
                 trace.requestRetransmit(ring.id, ring.seqOf(position), ring.seqOf(aru - 1));
@@ -53,7 +53,7 @@ final class ModelNode {
     void passToken() {
         if (isTokenVisible()) {
             ring.aru = ring.received();
-            trace.passToken(ring.id, ++ring.tokenSeq, ring.highestSeq(), ring.aru, false);
+            trace.passToken(ring.id, ++ring.tokenSeq, ring.highestSeq(), ring.aru, /* parked= */ false);
         }
     }
 

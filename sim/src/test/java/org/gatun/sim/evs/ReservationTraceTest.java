@@ -39,7 +39,7 @@ final class ReservationTraceTest {
     @BeforeEach
     void park() {
         for (final ProcessTrace process : trace.processes()) {
-            process.limits(WINDOW, VISIT, true);
+            process.limits(WINDOW, VISIT, /* whileParked= */ true);
             process.install(ConfigurationId.regular(RING), 1, 2, 3);
         }
         visit(b, 0, NOT_PARKED);
@@ -236,7 +236,7 @@ final class ReservationTraceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldCountABurstOfTheRepresentativeOnlyIfItsTokenLeaves(final boolean leaves) {
-        rep.limits(2 * WINDOW, VISIT, false);
+        rep.limits(2 * WINDOW, VISIT, /* whileParked= */ false);
         rep.burst();
         List.of(9, 10, 11, 12).forEach(seq -> send(rep, seq));
         if (leaves) {
@@ -244,7 +244,7 @@ final class ReservationTraceTest {
             require(WINDOWS);
         } else {
             rep.gather();
-            rep.passToken(new RingId(1, 8), 0, 0, 0, false);
+            rep.passToken(new RingId(1, 8), 0, 0, 0, /* parked= */ false);
             require();
         }
     }
@@ -263,7 +263,7 @@ final class ReservationTraceTest {
     }
 
     private static void send(final ProcessTrace process, final int seq) {
-        process.send(0, seq, seq, false, seq);
+        process.send(0, seq, seq, /* safe= */ false, seq);
     }
 
     private static void deliver(final ProcessTrace process, final ProcessTrace origin, final int seq) {

@@ -38,7 +38,7 @@ final class TraceFilesTest {
         final Trace trace = new Trace();
         final ProcessTrace process = trace.process(1);
         process.install(ConfigurationId.regular(new RingId(1, 0x2c)), 1, 2);
-        process.send(3, 4, -1, true, 0xabc);
+        process.send(3, 4, -1, /* safe= */ true, 0xabc);
         trace.appendTo(directory);
         assertEquals(
                 GOOD + "p=1 inc=0 i=1 ev=send m=1.3.4 c=R:1.2c seq=4294967295 svc=safe h=abc\n",

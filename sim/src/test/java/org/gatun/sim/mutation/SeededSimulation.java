@@ -20,7 +20,8 @@ public final class SeededSimulation implements LongFunction<String> {
     public String apply(final long seed) {
         final RandomScenario drawn = RandomScenario.of(seed, NODES_MAX);
         drawn.plan().timerSlackNs = 0;
-        return new RandomScenario(drawn.plan(), drawn.steps(), false, false, drawn.splits())
+        return new RandomScenario(
+                        drawn.plan(), drawn.steps(), /* corrupts= */ false, /* losesDisks= */ false, drawn.splits())
                 .run(_ -> true, SimObserver.NONE)
                 .cause();
     }

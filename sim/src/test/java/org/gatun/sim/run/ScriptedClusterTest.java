@@ -73,7 +73,9 @@ final class ScriptedClusterTest {
 
     private void disturbAll(final SimCluster cluster) {
         RandomSchedule.degradation(
-                        Fault.paths(cluster.hosts().size(), (_, _) -> true), false, new Random(cluster.plan().seed))
+                        Fault.paths(cluster.hosts().size(), (_, _) -> true),
+                        /* corrupts= */ false,
+                        new Random(cluster.plan().seed))
                 .forEach(fault -> networkFaults.add(cluster.begin(fault)));
     }
 

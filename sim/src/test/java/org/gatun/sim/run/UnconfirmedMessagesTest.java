@@ -192,6 +192,7 @@ final class UnconfirmedMessagesTest {
         final int lateMs = 3 * SafetyRun.describe(plan).exclusionMs();
         assertEquals(
                 UniformDeliveryChecker.VIOLATION,
-                play(plan, lateClient(plan, lateMs, true)).cause());
+                play(plan, lateClient(plan, lateMs, /* readsQuorumFirst= */ true))
+                        .cause());
     }
 }

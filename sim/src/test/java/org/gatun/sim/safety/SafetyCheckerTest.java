@@ -43,7 +43,8 @@ final class SafetyCheckerTest {
 
         Episode(final FaultKind kind, final int endMs, final List<Path> paths, final Integer... culprits) {
             IntStream.rangeClosed(1, 3)
-                    .forEach(node -> history.initial.add(new SafetyHistory.Quorum(0, node, 4, List.of(1, 2, 3), true)));
+                    .forEach(node -> history.initial.add(
+                            new SafetyHistory.Quorum(0, node, 4, List.of(1, 2, 3), /* quorate= */ true)));
             fault(kind, 0, endMs, paths, culprits);
         }
 
@@ -55,7 +56,7 @@ final class SafetyCheckerTest {
                 final Integer... culprits) {
             history.faults.add(new Fault(kind, startMs, endMs, List.of(culprits), paths, Fault.ALL_LINKS, 0));
             if (kind.stopsEngine()) {
-                history.quorums.add(new SafetyHistory.Quorum(startMs, culprits[0], 0, List.of(), false));
+                history.quorums.add(new SafetyHistory.Quorum(startMs, culprits[0], 0, List.of(), /* quorate= */ false));
             }
             return this;
         }
@@ -106,11 +107,11 @@ final class SafetyCheckerTest {
         }
 
         Episode quorateRing(final int timeMs, final Integer... members) {
-            return ring(timeMs, true, members);
+            return ring(timeMs, /* quorate= */ true, members);
         }
 
         Episode inquorateRing(final int timeMs, final Integer... members) {
-            return ring(timeMs, false, members);
+            return ring(timeMs, /* quorate= */ false, members);
         }
 
         /** Nodes 1 and 2 exclude node 3, which notices {@code skewMs} later. */
@@ -136,7 +137,7 @@ final class SafetyCheckerTest {
         void violates(final Invariant... expected) {
             final SafetyChecker.Settings cluster = new SafetyChecker.Settings(
                     votes,
-                    false,
+                    /* twoNode= */ false,
                     device,
                     allGatun,
                     fastFailover,
@@ -350,9 +351,15 @@ final class SafetyCheckerTest {
 
     @Test
     void shouldAllowOnlyAWarningOfADuplicateAndOnlyUnderReplay() {
-        new Episode(FaultKind.REPLAY, LONG_MS, List.of()).duplicate(false).holds();
-        new Episode(FaultKind.REPLAY, LONG_MS, List.of()).duplicate(true).violates(Invariant.NO_FALSE_DUPLICATE);
-        new Episode(FaultKind.FORGERY, LONG_MS, List.of()).duplicate(false).violates(Invariant.NO_FALSE_DUPLICATE);
+        new Episode(FaultKind.REPLAY, LONG_MS, List.of())
+                .duplicate(/* excludes= */ false)
+                .holds();
+        new Episode(FaultKind.REPLAY, LONG_MS, List.of())
+                .duplicate(/* excludes= */ true)
+                .violates(Invariant.NO_FALSE_DUPLICATE);
+        new Episode(FaultKind.FORGERY, LONG_MS, List.of())
+                .duplicate(/* excludes= */ false)
+                .violates(Invariant.NO_FALSE_DUPLICATE);
     }
 
     private static Episode isolated(final int endMs) {

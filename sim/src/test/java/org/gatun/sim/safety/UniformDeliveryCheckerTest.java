@@ -41,7 +41,7 @@ final class UniformDeliveryCheckerTest {
 
     /** Delivers the message on quorate nodes, and moves all nodes to the next ring. */
     private void deliverOnlyOn(final int... nodes) {
-        deliver(true, nodes);
+        deliver(/* quorate= */ true, nodes);
         ring(12, 1, 2, 3, 4);
     }
 
@@ -68,7 +68,9 @@ final class UniformDeliveryCheckerTest {
     }
 
     private void report(final long sequence, final Integer... nodes) {
-        List.of(nodes).forEach(node -> checker.onQuorum(node, new RingId(nodes[0], sequence), List.of(nodes), true));
+        List.of(nodes)
+                .forEach(node ->
+                        checker.onQuorum(node, new RingId(nodes[0], sequence), List.of(nodes), /* quorate= */ true));
     }
 
     @Test
@@ -92,7 +94,7 @@ final class UniformDeliveryCheckerTest {
     void shouldRejectDifferentMessagesThatAreCarriedIntoOneRing() {
         report(8, 1, 2, 3, 4);
         report(12, 1, 2, 3, 4);
-        checker.onMessage(client(2), client(2), 0, true, 0);
+        checker.onMessage(client(2), client(2), 0, /* quorate= */ true, 0);
         deliverOnlyOn(1, 4);
         assertLost();
     }
@@ -138,15 +140,15 @@ final class UniformDeliveryCheckerTest {
     @Test
     void shouldAllowAMinorityToDeliverOnlyAfterItHasReportedTheLossOfQuorum() {
         ring(12, 1, 2);
-        deliver(false, 4);
+        deliver(/* quorate= */ false, 4);
         assertEquals(0, checker.check());
-        deliver(true, 3);
+        deliver(/* quorate= */ true, 3);
         assertLost();
     }
 
     @Test
     void shouldCountAMemberThatStopsBeforeItsNextRing() {
-        deliver(true, 3, 4);
+        deliver(/* quorate= */ true, 3, 4);
         ring(12, 1);
         checker.onRing(new ProcessId(2, 101), new RingId(2, 16), List.of(2));
         assertEquals(1, checker.check());

@@ -52,7 +52,9 @@ public final class EngineTraining {
             for (final NodeEntry member : members) {
                 final SocketTransport transport = SocketTransport.create(settings(member, members, port));
                 final long nowNs = System.nanoTime();
-                transport.setInterface(0, new LocalInterface(member.addresses().getFirst(), 1, true, false));
+                transport.setInterface(
+                        0,
+                        new LocalInterface(member.addresses().getFirst(), 1, /* up= */ true, /* needsJoin= */ false));
                 transport.start(ring, nowNs);
                 // Advances to the time at which the socket is opened.
                 transport.doWork(nowNs + OPEN_MS * 1_000_000L);
@@ -86,8 +88,20 @@ public final class EngineTraining {
 
     /** Returns only those settings that the transport reads. */
     private static TotemSettings settings(final NodeEntry local, final List<NodeEntry> nodes, final int port) {
-        final LinkSettings link =
-                new LinkSettings(0, local.addresses().getFirst(), null, false, port, 1, 0, false, 0, 0, 0, 0, 0);
+        final LinkSettings link = new LinkSettings(
+                0,
+                local.addresses().getFirst(),
+                null,
+                /* broadcast= */ false,
+                port,
+                1,
+                0,
+                /* knetSctp= */ false,
+                0,
+                0,
+                0,
+                0,
+                0);
         final TotemTunables defaults = TotemTunables.of(new ConfigMap(), nodes.size());
         return new TotemSettings(TransportKind.UDPU, null, 0, defaults, null, nodes, local, List.of(link), null);
     }

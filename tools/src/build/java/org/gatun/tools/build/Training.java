@@ -83,11 +83,14 @@ public final class Training {
 
     private static int exchange(final List<Traffic> phases, final String suffix) throws CsException {
         final int[] received = new int[2];
-        try (Cpg local = Cpg.open(Tool.endpoint(), (nodeId, pid, message, offset, length) -> received[0]++, false);
+        try (Cpg local = Cpg.open(
+                        Tool.endpoint(),
+                        (nodeId, pid, message, offset, length) -> received[0]++,
+                        /* initialTotemConfiguration= */ false);
                 Cpg remote = Cpg.open(
                         IpcEndpoint.standard().withNames("", suffix),
                         (nodeId, pid, message, offset, length) -> received[1]++,
-                        false);
+                        /* initialTotemConfiguration= */ false);
                 Arena arena = Arena.ofConfined()) {
             CsError error = join(local);
             error = error == CsError.OK ? join(remote) : error;

@@ -64,7 +64,7 @@ public final class WhyTool extends AdminTool {
     @Override
     protected int run() {
         if (directory != null) {
-            return printSaved(List.of(), false);
+            return printSaved(List.of(), /* isStopped= */ false);
         }
         try {
             final EngineState state = readEngine();

@@ -41,7 +41,7 @@ public record CheckFinding(Level level, String key, String text) {
 
     /** Returns a warning for each way in which this host differs from its entry; see {@link HostCheck#problems}. */
     static List<CheckFinding> ofHost(final List<NodeEntry> nodes, final int nodeId, final HostResolver host) {
-        return HostCheck.problems(nodes, nodeId, false, host).stream()
+        return HostCheck.problems(nodes, nodeId, /* isIdFixed= */ false, host).stream()
                 .map(text -> warning(HOST, text))
                 .toList();
     }

@@ -56,7 +56,11 @@ final class ReloadPreview {
                 names.withResolved(Objects.toString(engine.statistics().get("stats.engine.resolved_names"), ""));
         before = new TotemConfigReader(running, oldNames.at(running.keys(), oldKeys.getU32(LOCAL_POSITION, 0))).read();
         reload = ConfigReload.prepare(
-                ConfigFile.read(path), new EffectiveConfig(oldKeys, before), names, false, conditions(engine));
+                ConfigFile.read(path),
+                new EffectiveConfig(oldKeys, before),
+                names,
+                /* followsPeers= */ false,
+                conditions(engine));
         keys = engine.keys();
         reload.commit(keys);
     }

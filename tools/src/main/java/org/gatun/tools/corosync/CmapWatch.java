@@ -74,7 +74,7 @@ record CmapWatch(Cmap cmap, ToolOutput output, boolean isBinary) {
         if (value == null) {
             output.line(key);
         } else {
-            CmapValueFormat.print(output, key, value, false, isBinary);
+            CmapValueFormat.print(output, key, value, /* isQuiet= */ false, isBinary);
         }
     }
 }

@@ -55,7 +55,8 @@ public final class CpgTool extends Tool {
 
     private static Cpg open() {
         try {
-            return Cpg.open(endpoint(), (nodeId, pid, message, offset, length) -> {}, false);
+            return Cpg.open(
+                    endpoint(), (nodeId, pid, message, offset, length) -> {}, /* initialTotemConfiguration= */ false);
         } catch (final CsException e) {
             throw ToolFailure.withCode("Could not initialize corosync cpg API error ", e);
         }

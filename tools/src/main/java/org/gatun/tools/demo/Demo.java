@@ -139,7 +139,7 @@ public final class Demo implements Callable<Integer> {
 
     private static LatencyResult probe(final DemoNode node, final ProbeSettings settings) {
         try {
-            return LatencyProbe.measure(node.endpoint(), settings, true, () -> {});
+            return LatencyProbe.measure(node.endpoint(), settings, /* isGatun= */ true, () -> {});
         } catch (final CsException e) {
             throw new CompletionException(e);
         }

@@ -36,7 +36,7 @@ public final class LatencyProbe {
         final ProbeProtocol protocol =
                 new ProbeProtocol(settings, isGatun, System::nanoTime, new SplittableRandom(), onStart);
         try (Arena arena = Arena.ofConfined();
-                Cpg cpg = Cpg.open(endpoint, protocol, true)) {
+                Cpg cpg = Cpg.open(endpoint, protocol, /* initialTotemConfiguration= */ true)) {
             protocol.setLocalNodeId(cpg.localNodeId());
             join(cpg, settings);
             final ProbeProtocol.Sender sender = message -> cpg.multicast(message, 0, ProbeProtocol.MESSAGE_BYTES);

@@ -267,7 +267,7 @@ final class ProbeProtocol implements CpgListener {
     private void onOwnMessage(final Request request, final long nowNs) {
         if (request != null && !request.isDelivered) {
             request.isDelivered = true;
-            record(own, request, nowNs, false);
+            record(own, request, nowNs, /* isMissing= */ false);
         }
     }
 
@@ -275,7 +275,7 @@ final class ProbeProtocol implements CpgListener {
         if (request != null && request.replier != null && request.replier.id == senderId) {
             final LatencySamples roundTrips = roundTrips(request.replier);
             request.replier = null;
-            record(roundTrips, request, nowNs, false);
+            record(roundTrips, request, nowNs, /* isMissing= */ false);
         }
     }
 
@@ -373,10 +373,10 @@ final class ProbeProtocol implements CpgListener {
         final long nowNs = now();
         for (final Request request : pending.values()) {
             if (!request.isDelivered) {
-                record(own, request, nowNs, true);
+                record(own, request, nowNs, /* isMissing= */ true);
             }
             if (request.replier != null) {
-                record(roundTrips(request.replier), request, nowNs, true);
+                record(roundTrips(request.replier), request, nowNs, /* isMissing= */ true);
             }
         }
         return new LatencyResult(own, results, ringChanges, lateRequests, own.missing() > 0 || hasTimedOut(nowNs));

@@ -41,7 +41,8 @@ public record ProbeSettings(
 
     /** Returns the settings of a probe that exchanges messages with those on other nodes. */
     public static ProbeSettings withPeers(final int rate, final Duration maxWait, final Duration duration) {
-        return new ProbeSettings("gatun-latency", rate, false, maxWait, WARM_UP, duration, STALL_TIMEOUT);
+        return new ProbeSettings(
+                "gatun-latency", rate, /* isOneAtATime= */ false, maxWait, WARM_UP, duration, STALL_TIMEOUT);
     }
 
     /**
@@ -52,6 +53,12 @@ public record ProbeSettings(
         final String group = "gatun-advise-"
                 + Integer.toHexString(ThreadLocalRandom.current().nextInt());
         return new ProbeSettings(
-                group, ROTATION_RATE, true, Duration.ZERO, Duration.ofMillis(1), duration, stallTimeout);
+                group,
+                ROTATION_RATE,
+                /* isOneAtATime= */ true,
+                Duration.ZERO,
+                Duration.ofMillis(1),
+                duration,
+                stallTimeout);
     }
 }

@@ -229,7 +229,8 @@ public final class EngineSnapshotReader implements AutoCloseable {
                 onOpened(votes);
             }
             if (extra == Extra.CLUSTER) {
-                groups = Cpg.open(endpoint, (node, pid, message, offset, length) -> {}, false);
+                groups = Cpg.open(
+                        endpoint, (node, pid, message, offset, length) -> {}, /* initialTotemConfiguration= */ false);
                 onOpened(groups);
             }
         }

@@ -70,7 +70,7 @@ public final class NodeTable {
         final List<ScreenRow> rows = new ArrayList<>();
         if (matrix.numbers().isEmpty()) {
             rows.add(ScreenRow.heading("%s", heading()));
-            nodes.keySet().forEach(id -> rows.add(row(id, node(id), false)));
+            nodes.keySet().forEach(id -> rows.add(row(id, node(id), /* hasFaultyLink= */ false)));
             return rows;
         }
         // A cell is as wide as "0.25 10%" or DEGRADED, so that the layout is stable.

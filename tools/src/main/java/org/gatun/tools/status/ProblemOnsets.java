@@ -48,7 +48,7 @@ public final class ProblemOnsets {
             // A duration in the text changes while the problem lasts.
             final String key = problem.nodes() + problem.text().replaceAll("[\\d.]+ m?s\\b", "");
             seen.put(key, firstSeen.getOrDefault(key, now));
-            onsets.put(problem, new Onset(seen.get(key), false));
+            onsets.put(problem, new Onset(seen.get(key), /* isExact= */ false));
         }
         firstSeen = seen;
         return Map.copyOf(onsets);

@@ -98,7 +98,7 @@ final class KeyTools {
         void call(final Store store) {
             final Entry entry = store.get(key).orElseThrow(this::missing);
             if (isJson) {
-                output().line(json(entry, true));
+                output().line(json(entry, /* hasValue= */ true));
             } else {
                 final byte[] value = entry.value();
                 output().print(value, value.length).print(isTerminal() ? "\n" : "");

@@ -106,7 +106,7 @@ final class StoreStatusTool extends ClientTool {
     private static Collection<Node> nodes(final List<StoreAdmin.Server> servers) {
         final Set<Integer> voters = voters(servers);
         final Map<Integer, Node> nodes = new TreeMap<>(Integer::compareUnsigned);
-        voters.forEach(id -> nodes.put(id, new Node(id, true, Optional.empty())));
+        voters.forEach(id -> nodes.put(id, new Node(id, /* isVoter= */ true, Optional.empty())));
         for (final StoreAdmin.Server server : servers) {
             nodes.put(
                     server.nodeId(), new Node(server.nodeId(), voters.contains(server.nodeId()), Optional.of(server)));

@@ -92,7 +92,9 @@ final class Outage {
         }
         return HostNames.and(clauses)
                 + (hadQuorum && others.isEmpty() ? "; no member was left to keep quorum" : "")
-                + (isBack ? downtime(evidence.select(one -> one.next != null && !one.isUndated()), true) : "");
+                + (isBack
+                        ? downtime(evidence.select(one -> one.next != null && !one.isUndated()), /* namesBest= */ true)
+                        : "");
     }
 
     /** Returns the bounds of crashes that no other node has seen, or an empty string for other exits. */

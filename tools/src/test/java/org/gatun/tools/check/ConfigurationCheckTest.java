@@ -124,7 +124,8 @@ class ConfigurationCheckTest {
             statistics.put("stats.knet.node" + id + ".link0.connected", CmapValue.ofU8(1));
             statistics.put("stats.knet.node" + id + ".link1.connected", CmapValue.ofU8(0));
         }
-        return new EngineState(0, settings, statistics, Optional.empty(), true, ids, 1, new HashMap<>(), List.of());
+        return new EngineState(
+                0, settings, statistics, Optional.empty(), /* isQuorate= */ true, ids, 1, new HashMap<>(), List.of());
     }
 
     @Test

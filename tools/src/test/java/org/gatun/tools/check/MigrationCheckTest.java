@@ -71,7 +71,10 @@ class MigrationCheckTest {
 
     private static MigrationHostState host(final String pacemaker, final int... ports) {
         return new MigrationHostState(
-                "active", true, PacemakerState.parse(pacemaker), ports.length == 0 ? Set.of() : Set.of(ports[0]));
+                "active",
+                /* isEnabled= */ true,
+                PacemakerState.parse(pacemaker),
+                ports.length == 0 ? Set.of() : Set.of(ports[0]));
     }
 
     private EngineState running(final int... members) throws ConfigurationException {

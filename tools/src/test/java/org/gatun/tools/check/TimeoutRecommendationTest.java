@@ -36,7 +36,7 @@ class TimeoutRecommendationTest {
     void shouldDeriveTokenTimeoutFromMeasurements(
             final double p99Ms, final double pauseMs, final long minTokenMs, final long token, final String reason) {
         final TimeoutRecommendation advice = TimeoutRecommendation.of(
-                defaults(), new Evidence(p99Ms, pauseMs, 0), true, minTokenMs, Optional.empty());
+                defaults(), new Evidence(p99Ms, pauseMs, 0), /* mayLower= */ true, minTokenMs, Optional.empty());
         assertEquals(new FailureDetectionTimeouts(4950, 5940), advice.before());
         assertEquals(new FailureDetectionTimeouts(token, token * 12 / 10), advice.after());
         assertTrue(advice.reason().contains(reason), advice::reason);
@@ -55,9 +55,10 @@ class TimeoutRecommendationTest {
         "3, 10, 1000, 1"
     })
     void shouldRespectWatchdogLimit(final long sbdSeconds, final double pauseMs, final long token, final int warnings) {
-        final WatchdogLimit limit = sbdSeconds == 0 ? WatchdogLimit.PROXMOX : WatchdogLimit.sbd(sbdSeconds, false);
-        final TimeoutRecommendation advice =
-                TimeoutRecommendation.of(defaults(), new Evidence(1, pauseMs, 0), true, 1000, Optional.of(limit));
+        final WatchdogLimit limit =
+                sbdSeconds == 0 ? WatchdogLimit.PROXMOX : WatchdogLimit.sbd(sbdSeconds, /* isAssumed= */ false);
+        final TimeoutRecommendation advice = TimeoutRecommendation.of(
+                defaults(), new Evidence(1, pauseMs, 0), /* mayLower= */ true, 1000, Optional.of(limit));
         assertEquals(token, advice.after().token());
         assertEquals(warnings, advice.warnings().size(), advice.warnings()::toString);
     }
@@ -89,7 +90,7 @@ class TimeoutRecommendationTest {
         keys.put("totem.consensus", ConfigValue.ofU32(60000));
         TotemTunables.of(keys, 2).publish(keys);
         final TimeoutRecommendation advice =
-                TimeoutRecommendation.of(keys, new Evidence(1, 4000, 0), false, 1000, Optional.empty());
+                TimeoutRecommendation.of(keys, new Evidence(1, 4000, 0), /* mayLower= */ false, 1000, Optional.empty());
         assertEquals(new FailureDetectionTimeouts(5000, 60000), advice.after());
         assertEquals(List.of(), advice.obsolete());
     }
@@ -119,7 +120,7 @@ class TimeoutRecommendationTest {
         final ConfigMap keys = defaults();
         keys.put("totem.consensus", ConfigValue.ofU32(9000));
         final TimeoutRecommendation advice =
-                TimeoutRecommendation.of(keys, new Evidence(1, 1, 1), true, 1000, Optional.empty());
+                TimeoutRecommendation.of(keys, new Evidence(1, 1, 1), /* mayLower= */ true, 1000, Optional.empty());
         assertEquals(List.of("consensus"), advice.obsolete());
         assertEquals(2200, advice.after().failoverMs());
         assertTrue(advice.after().toString().endsWith("after 2.2 s"), advice.after()::toString);

@@ -44,7 +44,7 @@ class ClusterHealthTest {
             new TreeMap<>(),
             new TreeMap<>(),
             Optional.of(new RingId(1, 9)),
-            true,
+            /* isQuorate= */ true,
             new TreeSet<>(),
             1,
             new HashMap<>(),
@@ -366,7 +366,9 @@ class ClusterHealthTest {
                 ClusterHealth.of(state),
                 state,
                 Collections.nCopies(
-                        32, new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), true, "word ".repeat(40))),
+                        32,
+                        new RecentChanges.Change(
+                                "1.9", Instant.EPOCH, List.of(), /* isQuorate= */ true, "word ".repeat(40))),
                 80);
         assertTrue(
                 lines.get(lines.size() - 2).startsWith("Recent ")
@@ -385,7 +387,7 @@ class ClusterHealthTest {
         final List<String> lines = StatusText.of(
                 ClusterHealth.of(state),
                 state,
-                List.of(new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), true, text)),
+                List.of(new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), /* isQuorate= */ true, text)),
                 80);
         assertTrue(lines.getLast().endsWith(text), lines::toString);
     }

@@ -25,7 +25,7 @@ class ConfigDriftTest {
             new TreeMap<>(),
             new TreeMap<>(),
             Optional.empty(),
-            true,
+            /* isQuorate= */ true,
             new TreeSet<>(List.of(1, 2, 3)),
             1,
             new HashMap<>(),

@@ -44,7 +44,7 @@ class QuorumDeviceTest {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 Optional.empty(),
-                true,
+                /* isQuorate= */ true,
                 new TreeSet<>(List.of(1)),
                 1,
                 Map.of(1, new VoteQuorumInfo(1, 1, 1, 3, 3, 2, 2, bits, 1, "")),

@@ -25,7 +25,7 @@ final class ReplicaHealthTest {
             new TreeMap<>(),
             new TreeMap<>(),
             Optional.of(new RingId(1, 9)),
-            true,
+            /* isQuorate= */ true,
             new TreeSet<>(List.of(1, 2, 3)),
             1,
             Map.of(),

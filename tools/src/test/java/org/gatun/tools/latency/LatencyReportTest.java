@@ -17,7 +17,15 @@ import org.junit.jupiter.api.Test;
 
 class LatencyReportTest {
     private final EngineState engine = new EngineState(
-            0, new TreeMap<>(), new TreeMap<>(), Optional.empty(), true, new TreeSet<>(), 1, Map.of(), List.of());
+            0,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            Optional.empty(),
+            /* isQuorate= */ true,
+            new TreeSet<>(),
+            1,
+            Map.of(),
+            List.of());
 
     LatencyReportTest() {
         for (final String name : List.of("alpha", "beta", "gamma", "delta")) {
@@ -31,7 +39,7 @@ class LatencyReportTest {
     /** Returns samples of 1, 2, 3 and so on microseconds. */
     private static LatencySamples samples(final int count) {
         final LatencySamples samples = new LatencySamples();
-        IntStream.rangeClosed(1, count).forEach(us -> samples.record(us * 1000L, false));
+        IntStream.rangeClosed(1, count).forEach(us -> samples.record(us * 1000L, /* isMissing= */ false));
         return samples;
     }
 
@@ -44,13 +52,14 @@ class LatencyReportTest {
 
     @Test
     void shouldShowOnlyPercentilesWithEnoughSamples() {
-        link(2, 0, true, 120);
-        link(2, 1, false, 130);
-        link(4, 0, true, 2500);
+        link(2, 0, /* isUp= */ true, 120);
+        link(2, 1, /* isUp= */ false, 130);
+        link(4, 0, /* isUp= */ true, 2500);
         final Map<Integer, LatencyResult.Peer> peers = Map.of(
-                2, new LatencyResult.Peer(samples(499), true, Optional.empty()),
-                3, new LatencyResult.Peer(samples(1), false, Optional.of(Duration.ofSeconds(3))));
-        final LatencyReport report = new LatencyReport(new LatencyResult(samples(500), peers, 0, 0, false), engine);
+                2, new LatencyResult.Peer(samples(499), /* isGatun= */ true, Optional.empty()),
+                3, new LatencyResult.Peer(samples(1), /* isGatun= */ false, Optional.of(Duration.ofSeconds(3))));
+        final LatencyReport report =
+                new LatencyReport(new LatencyResult(samples(500), peers, 0, 0, /* isStalled= */ false), engine);
         assertEquals("""
             ms             ENGINE   SAMPLES     P50     P90     P99     MAX  LINK: PING
             Own delivery
@@ -73,19 +82,21 @@ class LatencyReportTest {
 
     @Test
     void shouldPreferRecentRoundTripOfLinkToAverageSinceStart() {
-        link(2, 0, true, 8000);
+        link(2, 0, /* isUp= */ true, 8000);
         engine.statistics().put(MemberReport.LINKS.key(1), CmapValue.ofString("2:0:UP:250:0"));
-        final List<String> table =
-                new LatencyReport(new LatencyResult(samples(1), Map.of(), 0, 0, false), engine).table();
+        final List<String> table = new LatencyReport(
+                        new LatencyResult(samples(1), Map.of(), 0, 0, /* isStalled= */ false), engine)
+                .table();
         assertTrue(table.get(4).endsWith("  0: 0.250"), table::toString);
     }
 
     @Test
     void shouldReportDegradedLink() {
-        link(2, 0, true, 8000);
+        link(2, 0, /* isUp= */ true, 8000);
         engine.statistics().put(MemberReport.LINKS.key(1), CmapValue.ofString("2:0:DEGRADED:680:13"));
-        final List<String> notes =
-                new LatencyReport(new LatencyResult(samples(500), Map.of(), 0, 0, false), engine).notes();
+        final List<String> notes = new LatencyReport(
+                        new LatencyResult(samples(500), Map.of(), 0, 0, /* isStalled= */ false), engine)
+                .notes();
         assertEquals(
                 "Link 0 to beta (2) is degraded, with 13% loss. Its ping is from when that was detected; see gatun status.",
                 notes.getFirst());
@@ -95,7 +106,9 @@ class LatencyReportTest {
     void shouldReportStallRingChangeLateRequestsAndTransportWithoutPings() {
         engine.settings().put("totem.transport", CmapValue.ofString("udpu"));
         final String notes = String.join(
-                "\n", new LatencyReport(new LatencyResult(samples(500), Map.of(), 1, 7, true), engine).notes());
+                "\n",
+                new LatencyReport(new LatencyResult(samples(500), Map.of(), 1, 7, /* isStalled= */ true), engine)
+                        .notes());
         for (final String note : List.of(
                 "The ring had stalled",
                 "The ring changed",

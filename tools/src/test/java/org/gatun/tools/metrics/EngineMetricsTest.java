@@ -37,7 +37,7 @@ class EngineMetricsTest {
                 settings,
                 statistics,
                 Optional.of(new RingId(1, 2)),
-                true,
+                /* isQuorate= */ true,
                 new TreeSet<>(List.of(-2)),
                 -2,
                 Map.of(),

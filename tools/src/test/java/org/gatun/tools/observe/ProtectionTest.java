@@ -23,7 +23,7 @@ class ProtectionTest {
             new TreeMap<>(),
             new TreeMap<>(),
             Optional.empty(),
-            true,
+            /* isQuorate= */ true,
             new TreeSet<>(List.of(1, 2)),
             1,
             Map.of(),

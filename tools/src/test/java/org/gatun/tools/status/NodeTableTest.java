@@ -20,7 +20,15 @@ class NodeTableTest {
     /** Renders a ring in which node 3 sends no report, and node 2 has one link down and one degraded. */
     private static List<String> table(final int count, final String name, final int width) {
         final EngineState state = new EngineState(
-                0, new TreeMap<>(), new TreeMap<>(), Optional.empty(), true, new TreeSet<>(), 1, Map.of(), List.of());
+                0,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                Optional.empty(),
+                /* isQuorate= */ true,
+                new TreeSet<>(),
+                1,
+                Map.of(),
+                List.of());
         for (int id = 1; id <= count; id++) {
             state.members().add(id);
             state.settings().put("nodelist.node." + id + ".nodeid", CmapValue.ofU32(id));

@@ -31,17 +31,25 @@ class ProblemOnsetsTest {
 
     private static Optional<Onset> recorded(final String id, final Integer... nodes) {
         final EngineState state = new EngineState(
-                0, new TreeMap<>(), new TreeMap<>(), Optional.empty(), true, new TreeSet<>(), 1, Map.of(), List.of());
+                0,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                Optional.empty(),
+                /* isQuorate= */ true,
+                new TreeSet<>(),
+                1,
+                Map.of(),
+                List.of());
         state.statistics().put(MemberReport.JOURNAL.key(1), CmapValue.ofString(JOURNAL));
         return ProblemOnsets.recorded(new Problem(Severity.WARNING, id, "", List.of(nodes)), state);
     }
 
     private static Optional<Onset> exactOnset(final int second) {
-        return Optional.of(new Onset(Instant.ofEpochSecond(second), true));
+        return Optional.of(new Onset(Instant.ofEpochSecond(second), /* isExact= */ true));
     }
 
     private static Optional<Onset> inexactOnset(final int second) {
-        return Optional.of(new Onset(Instant.ofEpochSecond(second), false));
+        return Optional.of(new Onset(Instant.ofEpochSecond(second), /* isExact= */ false));
     }
 
     @Test

@@ -61,7 +61,7 @@ class TopViewTest {
                 settings,
                 statistics,
                 Optional.of(new RingId(1, 0x2c)),
-                true,
+                /* isQuorate= */ true,
                 new TreeSet<>(List.of(1, 2)),
                 1,
                 Map.of(),
@@ -150,8 +150,8 @@ class TopViewTest {
     @Test
     void shouldWrapAChangeAtTheTerminalWidth() {
         final EngineState state = state(0, 0, 0, 0, "");
-        final List<RecentChanges.Change> changes =
-                List.of(new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), true, "word ".repeat(17) + "end"));
+        final List<RecentChanges.Change> changes = List.of(new RecentChanges.Change(
+                "1.9", Instant.EPOCH, List.of(), /* isQuorate= */ true, "word ".repeat(17) + "end"));
         assertTrue(TopView.of(state, state, changes, Instant.EPOCH, 110)
                 .get(9)
                 .text()

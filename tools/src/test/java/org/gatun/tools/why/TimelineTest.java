@@ -366,10 +366,13 @@ final class TimelineTest {
 
     @Test
     void shouldExplainMissingAndDamagedFiles(@TempDir final Path directory) throws IOException {
-        assertTrue(MemberJournals.read(directory, true).problems().getFirst().startsWith("There is no journal in "));
+        assertTrue(MemberJournals.read(directory, /* isStopped= */ true)
+                .problems()
+                .getFirst()
+                .startsWith("There is no journal in "));
         final Path file = Files.writeString(directory.resolve("journal_2"), "noise");
         assertEquals(
                 List.of("Cannot read the journal " + file + ": it is truncated, damaged or has an unknown format."),
-                MemberJournals.read(directory, true).problems());
+                MemberJournals.read(directory, /* isStopped= */ true).problems());
     }
 }

@@ -5,29 +5,29 @@ import java.util.Locale;
 /** The type of a cmap value, in the order and with the names of corosync's {@code icmap_value_types_t}. */
 public enum ConfigValueType {
     /** A signed 8-bit integer. */
-    I8(1, true),
+    I8(1, /* signed= */ true),
     /** An unsigned 8-bit integer. */
-    U8(1, false),
+    U8(1, /* signed= */ false),
     /** A signed 16-bit integer. */
-    I16(2, true),
+    I16(2, /* signed= */ true),
     /** An unsigned 16-bit integer. */
-    U16(2, false),
+    U16(2, /* signed= */ false),
     /** A signed 32-bit integer. */
-    I32(4, true),
+    I32(4, /* signed= */ true),
     /** An unsigned 32-bit integer. */
-    U32(4, false),
+    U32(4, /* signed= */ false),
     /** A signed 64-bit integer. */
-    I64(8, true),
+    I64(8, /* signed= */ true),
     /** An unsigned 64-bit integer. */
-    U64(8, false),
+    U64(8, /* signed= */ false),
     /** A 32-bit IEEE 754 floating-point number. */
-    FLT(4, true),
+    FLT(4, /* signed= */ true),
     /** A 64-bit IEEE 754 floating-point number. */
-    DBL(8, true),
+    DBL(8, /* signed= */ true),
     /** A NUL-terminated string, whose length includes the NUL. */
-    STR(0, false),
+    STR(0, /* signed= */ false),
     /** Arbitrary bytes. */
-    BIN(0, false);
+    BIN(0, /* signed= */ false);
 
     private static final ConfigValueType[] TYPES = values();
 

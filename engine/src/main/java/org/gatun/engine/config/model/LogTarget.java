@@ -22,8 +22,15 @@ public record LogTarget(
         int syslogFacility,
         LogPriority debug) {
     /** The default target: priority info and above, to standard error and syslog. */
-    public static final LogTarget DEFAULT =
-            new LogTarget(true, true, false, null, LogPriority.INFO, LogPriority.INFO, LinuxAbi.LOG_DAEMON, null);
+    public static final LogTarget DEFAULT = new LogTarget(
+            /* toStderr= */ true,
+            /* toSyslog= */ true,
+            /* toLogfile= */ false,
+            null,
+            LogPriority.INFO,
+            LogPriority.INFO,
+            LinuxAbi.LOG_DAEMON,
+            null);
 
     /** Returns whether the priority passes the threshold for standard error and the log file. */
     public boolean logs(final LogPriority priority) {
@@ -33,7 +40,8 @@ public record LogTarget(
     /** Returns a copy with which warnings and errors reach standard error. */
     LogTarget withWarningsOnStderr() {
         final LogPriority threshold = logs(LogPriority.WARNING) ? logfilePriority : LogPriority.WARNING;
-        return new LogTarget(true, toSyslog, toLogfile, logfile, threshold, syslogPriority, syslogFacility, debug);
+        return new LogTarget(
+                /* toStderr= */ true, toSyslog, toLogfile, logfile, threshold, syslogPriority, syslogFacility, debug);
     }
 
     /** Returns whether the priority passes the threshold for syslog. */

@@ -157,9 +157,9 @@ final class QuorumRules {
                     DEVICE_VOTES,
                     "must leave at least 2 of the " + configuredExpected + " expected_votes to the nodes");
         } else if (configuredExpected != 0) {
-            disableDeviceIf(true, DEVICE_VOTES, "is required if expected_votes is set");
+            disableDeviceIf(/* hasConflict= */ true, DEVICE_VOTES, "is required if expected_votes is set");
         } else if (nodelistVotes != nodes.size()) {
-            disableDeviceIf(true, DEVICE_VOTES, "is required unless each node has one vote");
+            disableDeviceIf(/* hasConflict= */ true, DEVICE_VOTES, "is required unless each node has one vote");
         } else {
             deviceVotes = nodes.size() - 1;
             expected += deviceVotes;

@@ -48,7 +48,7 @@ public record QuorumSettings(
      */
     public record Device(boolean canOperate, int timeoutMs, int syncTimeoutMs) {
         /** The settings of a device that registers although none is configured. It has no votes. */
-        public static final Device DEFAULT = new Device(true, 10_000, 30_000);
+        public static final Device DEFAULT = new Device(/* canOperate= */ true, 10_000, 30_000);
     }
 
     /**
@@ -60,7 +60,8 @@ public record QuorumSettings(
      */
     public record EngineState(boolean isDeviceRegistered, boolean hasSeenWeightedNode, int trackedVotes) {
         /** The state of an engine at its first start. */
-        public static final EngineState INITIAL = new EngineState(false, false, 0);
+        public static final EngineState INITIAL =
+                new EngineState(/* isDeviceRegistered= */ false, /* hasSeenWeightedNode= */ false, 0);
     }
 
     /** Derives the settings. The result depends only on the arguments, which are not modified. */

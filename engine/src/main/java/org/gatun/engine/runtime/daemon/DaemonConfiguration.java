@@ -44,7 +44,7 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
             file = source.read();
             final LoggingSettings settings = LoggingConfigReader.read(file);
             logging = options.test()
-                    ? LoggingSystem.start(settings.withWarningsOnStderr(), host.nodeName(), true)
+                    ? LoggingSystem.start(settings.withWarningsOnStderr(), host.nodeName(), /* useStderr= */ true)
                     : LoggingSystem.start(settings, host.nodeName(), options.foreground());
         } catch (final ConfigurationException e) {
             errors.report(e.getMessage());

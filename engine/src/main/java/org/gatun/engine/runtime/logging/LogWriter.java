@@ -36,7 +36,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final BlackBoxBuffer flight = new BlackBoxBuffer(FLIGHT_BYTES);
     private final LogOutput blackBox = new LogOutput(
             "the black box",
-            false,
+            /* isRateLimited= */ false,
             line -> flight.add(line.event().getTimeStamp(), line.priority(), line.subsystem(), line.message()));
     private final LogOutput stderr;
     private final LogOutput syslog;
@@ -60,8 +60,8 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
                 line -> stderr.write((line.forStderr() + '\n').getBytes(StandardCharsets.UTF_8));
         final LogOutput.Sink toSyslog = line ->
                 syslog.accept(line.target().syslogFacility() | line.priority().syslogNumber(), line.forSyslog());
-        this.stderr = stderr == null ? null : new LogOutput("standard error", true, toStderr);
-        this.syslog = new LogOutput("the system log", true, toSyslog);
+        this.stderr = stderr == null ? null : new LogOutput("standard error", /* isRateLimited= */ true, toStderr);
+        this.syslog = new LogOutput("the system log", /* isRateLimited= */ true, toSyslog);
         this.hostName = hostName;
     }
 
@@ -79,7 +79,9 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
             if (open != null) {
                 files.put(name, open);
             } else if (files.size() + closing.size() < FILES_MAX) {
-                files.put(name, new LogOutput("log file " + name, true, new LogFile(name, hostName)));
+                files.put(
+                        name,
+                        new LogOutput("log file " + name, /* isRateLimited= */ true, new LogFile(name, hostName)));
             } else {
                 LOG.error(
                         "Cannot open log file {}: {} previous log files are still blocked on I/O. Messages for this file will be dropped",

@@ -101,7 +101,7 @@ final class CpgDelivery {
         final int length = message.getInt(CpgExecMessages.MESSAGE_LENGTH);
         final int maxLength = Math.min(message.length() - CpgExecMessages.MULTICAST_DATA, CpgExecMessages.MESSAGE_MAX);
         final CpgGroup group = groups.find(message, CpgExecMessages.GROUP);
-        count(group, length, maxLength, true);
+        count(group, length, maxLength, /* endsMessage= */ true);
         if (isDeliverable(group, nodeId, length, maxLength)) {
             whole.putInt(CpgMessages.DELIVER_MESSAGE_LENGTH, length)
                     .putInt(CpgMessages.DELIVER_NODE_ID, nodeId)

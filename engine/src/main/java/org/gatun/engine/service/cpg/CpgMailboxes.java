@@ -125,7 +125,8 @@ final class CpgMailboxes {
         switch (message.getInt(TYPE)) {
             case LEAVE -> delivery.leave(group, nodeId, MailboxMessages.pid(from), message.getInt(REASON));
             case MESSAGE -> {
-                group.traffic.record(length, true, context.timers().nowNs());
+                group.traffic.record(
+                        length, /* endsMessage= */ true, context.timers().nowNs());
                 beginEvent(MailboxMessages.MESSAGE_EVENT, nodeId, from, length);
                 deliver(group, message.getLong(TO), message.segment(), message.offsetOf(DATA), length);
             }

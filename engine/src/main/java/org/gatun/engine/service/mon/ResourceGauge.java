@@ -24,12 +24,12 @@ record ResourceGauge(String name, boolean isInteger, DoubleSupplier source) {
 
     /** Measures the 15-minute load average: the number of processes that are runnable or waiting for disk I/O. */
     static ResourceGauge load(final DoubleSupplier source) {
-        return new ResourceGauge("load_15min", false, source);
+        return new ResourceGauge("load_15min", /* isInteger= */ false, source);
     }
 
     /** Measures used memory plus swap as a percentage, from {@code /proc/meminfo}. The page cache counts as free. */
     static ResourceGauge memory(final Path meminfo) {
-        return new ResourceGauge("memory_used", true, () -> usedPerCent(meminfo));
+        return new ResourceGauge("memory_used", /* isInteger= */ true, () -> usedPerCent(meminfo));
     }
 
     private static long usedPerCent(final Path meminfo) {

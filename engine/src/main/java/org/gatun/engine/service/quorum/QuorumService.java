@@ -152,7 +152,9 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
 
     @Override
     public void reportQuorumLoss(final int pid) {
-        trackers.stream().filter(session -> session.pid() == pid).forEach(session -> sendQuorum(session, false));
+        trackers.stream()
+                .filter(session -> session.pid() == pid)
+                .forEach(session -> sendQuorum(session, /* isQuorate= */ false));
     }
 
     private void getQuorate(final ClientSession session) {

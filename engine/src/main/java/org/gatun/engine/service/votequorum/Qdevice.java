@@ -60,7 +60,7 @@ final class Qdevice {
         if (count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED) && count.us.is(VoteNode.FLAG_QDEVICE_ALIVE)) {
             awaited = !context.control().isEvicted();
             if (!awaited) {
-                count.us.set(VoteNode.FLAG_QDEVICE_CAST_VOTE, false);
+                count.us.set(VoteNode.FLAG_QDEVICE_CAST_VOTE, /* on= */ false);
             }
             timer.start(settings.syncTimeoutMs() * MS);
         }
@@ -114,7 +114,7 @@ final class Qdevice {
         }
         CsError result = CsError.EXIST;
         if (requestedName.equals(name)) {
-            count.us.set(VoteNode.FLAG_QDEVICE_REGISTERED, true);
+            count.us.set(VoteNode.FLAG_QDEVICE_REGISTERED, /* on= */ true);
             messages.sendNodeInfo(count.device);
             messages.sendNodeInfo(count.us);
             result = CsError.OK;
@@ -140,7 +140,7 @@ final class Qdevice {
         if (result == CsError.OK) {
             timer.cancel();
             endWait();
-            count.us.set(VoteNode.FLAGS_OF_QDEVICE, false);
+            count.us.set(VoteNode.FLAGS_OF_QDEVICE, /* on= */ false);
             messages.sendNodeInfo(count.us);
             result = messages.sendUnregister(name) ? CsError.OK : CsError.NO_RESOURCES;
         }
@@ -163,7 +163,7 @@ final class Qdevice {
         }
         if (result == CsError.OK) {
             final int before = count.us.flags;
-            count.us.set(VoteNode.FLAG_QDEVICE_ALIVE, true);
+            count.us.set(VoteNode.FLAG_QDEVICE_ALIVE, /* on= */ true);
             count.us.set(VoteNode.FLAG_QDEVICE_CAST_VOTE, request.getInt(VoteQuorumMessages.POLL_CAST_VOTE) != 0);
             if (count.us.flags != before) {
                 messages.sendNodeInfo(count.us);
@@ -208,7 +208,7 @@ final class Qdevice {
         endWait();
         if (count.us.is(VoteNode.FLAG_QDEVICE_ALIVE)) {
             LOGGER.error("lost contact with quorum device {}", name);
-            count.us.set(VoteNode.FLAG_QDEVICE_ALIVE | VoteNode.FLAG_QDEVICE_CAST_VOTE, false);
+            count.us.set(VoteNode.FLAG_QDEVICE_ALIVE | VoteNode.FLAG_QDEVICE_CAST_VOTE, /* on= */ false);
             messages.sendNodeInfo(count.us);
         }
     }

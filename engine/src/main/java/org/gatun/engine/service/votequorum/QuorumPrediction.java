@@ -23,8 +23,8 @@ public record QuorumPrediction(int quorum, int votes) {
     public static QuorumPrediction of(
             final ConfigMap config, final int ownId, final Set<Integer> members, final boolean deviceVotes) {
         final int tracked = (int) config.getU32("runtime.votequorum.ev_tracking_barrier", 0);
-        final QuorumSettings settings =
-                QuorumSettings.of(config, new QuorumSettings.EngineState(deviceVotes, false, tracked));
+        final QuorumSettings settings = QuorumSettings.of(
+                config, new QuorumSettings.EngineState(deviceVotes, /* hasSeenWeightedNode= */ false, tracked));
         final QuorumSettings.Votes votes = settings.votes() != null
                 ? settings.votes()
                 : new QuorumSettings.Votes(0, (int) config.getU32("runtime.votequorum.ev_barrier", 0), 0);

@@ -160,7 +160,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     @Override
     public void stop() {
         if (count.settings.allowDownscale()) {
-            count.us.set(VoteNode.FLAG_LEAVING, true);
+            count.us.set(VoteNode.FLAG_LEAVING, /* on= */ true);
             messages.sendNodeInfo(count.us);
         }
     }
@@ -200,7 +200,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         final int votes = count.us.votes;
         final int expected = count.us.expectedVotes;
         final int configured = configuredVotes;
-        applySettings(true);
+        applySettings(/* publishesTieBreaker= */ true);
         messages.sendNodeInfo(count.us);
         // If the votes of several nodes fell before any had lowered the quorum, it would be lost for a moment.
         messages.append(() -> {
@@ -420,7 +420,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         registerSent = false;
         count.areAllWaiting = true;
         if (members.length > 1) {
-            count.us.set(VoteNode.FLAG_FIRST, false);
+            count.us.set(VoteNode.FLAG_FIRST, /* on= */ false);
         }
         boolean someLeft = false;
         for (final int id : count.members) {

@@ -59,7 +59,7 @@ final class VoteQuorumSubscribers {
     void sendQuorumLoss(final int pid) {
         trackers.stream()
                 .filter(tracker -> tracker.session.pid() == pid)
-                .forEach(tracker -> sendQuorum(tracker, false));
+                .forEach(tracker -> sendQuorum(tracker, /* isQuorate= */ false));
     }
 
     void sendNodelistToAll() {

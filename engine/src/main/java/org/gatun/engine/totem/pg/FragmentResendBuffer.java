@@ -42,13 +42,13 @@ final class FragmentResendBuffer implements FragmentResendSource {
     public void onDequeued(final MemorySegment segment, final long offset) {
         packet.wrap(segment);
         final int fragmented = PacketFormat.fragmented(packet, offset);
-        final int count = PacketFormat.count(packet, offset, false);
+        final int count = PacketFormat.count(packet, offset, /* bigEndian= */ false);
         if (fragmented == 0 || count > 1 || PacketFormat.continuation(packet, offset) == 0) {
             sent.reset();
         }
         if (fragmented != 0) {
             // The fragment always fits the buffer, because the group layer refuses longer messages.
-            sent.append(packet, offset, count - 1, false);
+            sent.append(packet, offset, count - 1, /* bigEndian= */ false);
             sent.lastFragment = fragmented;
         }
         position = sent.length;

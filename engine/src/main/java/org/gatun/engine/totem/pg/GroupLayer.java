@@ -163,7 +163,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
             packer.begin(kind, headerLength + length);
             packer.append(groupHeaders[group.ordinal()], 0, headerLength, length == 0);
             packer.append(headView.wrap(head), headOffset, headLength, bodyLength == 0);
-            packer.append(bodyView.wrap(body), bodyOffset, bodyLength, true);
+            packer.append(bodyView.wrap(body), bodyOffset, bodyLength, /* last= */ true);
             packer.end();
             return true;
         } catch (final RuntimeException e) {
@@ -191,7 +191,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
             packer.flush();
         }
         packer.queue = ordinary;
-        unpacker.onSynchronisation(false);
+        unpacker.onSynchronisation(/* begins= */ false);
         endsSynchronisation = true;
     }
 
@@ -253,7 +253,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
 
     @Override
     public void onSynchronisation() {
-        unpacker.onSynchronisation(true);
+        unpacker.onSynchronisation(/* begins= */ true);
     }
 
     @Override

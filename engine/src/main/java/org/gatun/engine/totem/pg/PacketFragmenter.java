@@ -32,14 +32,15 @@ final class PacketFragmenter implements PacketSplitter {
             final int maxLength) {
         source.wrap(sourceSegment);
         part.wrap(partSegment);
-        final int total = PacketFormat.count(source, sourceOffset, false);
+        final int total = PacketFormat.count(source, sourceOffset, /* bigEndian= */ false);
         final int continuation = isInProgress() ? link() : PacketFormat.continuation(source, sourceOffset);
         long o = partOffset + PacketFormat.HEADER_LENGTH;
         int capacity = maxLength - PacketFormat.HEADER_LENGTH;
         int count = 0;
         int bytes = 0;
         while (index < total && capacity > Short.BYTES) {
-            final int rest = PacketFormat.pieceLength(source, sourceOffset, index, false) - pieceOffset;
+            final int rest =
+                    PacketFormat.pieceLength(source, sourceOffset, index, /* bigEndian= */ false) - pieceOffset;
             final int length = Math.min(rest, capacity - Short.BYTES);
             part.putShort(o, (short) length);
             o += Short.BYTES;
@@ -49,7 +50,7 @@ final class PacketFragmenter implements PacketSplitter {
             pieceOffset = length == rest ? 0 : pieceOffset + length;
             index += length == rest ? 1 : 0;
         }
-        final long pieces = PacketFormat.pieceOffset(source, sourceOffset, 0, false);
+        final long pieces = PacketFormat.pieceOffset(source, sourceOffset, 0, /* bigEndian= */ false);
         part.putBytes(o, source, pieces + position, bytes);
         final boolean isLast = index == total;
         PacketFormat.writeHeader(

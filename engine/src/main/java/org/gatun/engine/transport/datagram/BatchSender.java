@@ -91,12 +91,12 @@ public final class BatchSender {
             batch = datagrams;
             addMessages(fd);
         }
-        return sendMessages(fd, true);
+        return sendMessages(fd, /* mayWait= */ true);
     }
 
     /** Makes a last attempt to send the remaining messages, and counts those that do not fit as failed. */
     public void finish(final int fd) {
-        sendMessages(fd, false);
+        sendMessages(fd, /* mayWait= */ false);
     }
 
     /** Discards the remaining messages and counts them as failed. */
@@ -171,7 +171,7 @@ public final class BatchSender {
 
     private void addMessage(final int fd, final UdpEndpoint to, final int start, final int iovecCount, final int run) {
         if (messages == MESSAGES) {
-            sendMessages(fd, false);
+            sendMessages(fd, /* mayWait= */ false);
         }
         final long header = (long) messages * LinuxAbi.SIZEOF_MMSGHDR;
         messageTargets[messages] = (SocketEndpoint) to;

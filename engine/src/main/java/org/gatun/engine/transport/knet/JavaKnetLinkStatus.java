@@ -84,9 +84,9 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
         if (found != null) {
             return new LinkState(
                     link.link(),
-                    true,
+                    /* enabled= */ true,
                     found.health.isUp(),
-                    false,
+                    /* dynamic= */ false,
                     mtu(found),
                     IpAddressFormatter.of(found.socket.address()),
                     IpAddressFormatter.of(found.destination));
@@ -96,7 +96,8 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
         }
         final InetAddress address = table.address(link.link());
         final String text = address == null ? "" : IpAddressFormatter.of(address);
-        return new LinkState(link.link(), true, true, false, LOOPBACK_MTU, text, text);
+        return new LinkState(
+                link.link(), /* enabled= */ true, /* up= */ true, /* dynamic= */ false, LOOPBACK_MTU, text, text);
     }
 
     private int mtu(final PeerLink link) {

@@ -214,7 +214,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
         int work = 0;
         if (!reported && input != null && network.mayStartRing()) {
             reported = true;
-            input.onInterfaceChange(true, now);
+            input.onInterfaceChange(/* up= */ true, now);
             work++;
         }
         if (receiver.isReplayDue()) {

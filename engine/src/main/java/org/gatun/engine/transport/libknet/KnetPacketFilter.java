@@ -62,7 +62,7 @@ final class KnetPacketFilter {
     private static final int COMPRESSIONS = 8;
     private static final int ZSTD = 7;
 
-    private long[] program = program(false);
+    private long[] program = program(/* acceptsZstd= */ false);
     /** The local socket addresses of the links. */
     private final Set<InetSocketAddress> sources = new HashSet<>();
 

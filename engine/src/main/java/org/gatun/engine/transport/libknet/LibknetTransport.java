@@ -167,7 +167,7 @@ public final class LibknetTransport implements RingTransport {
             reported = true;
             topology.apply(settings);
             nozzle.apply(settings.knet().nozzle());
-            input.onInterfaceChange(true, nowNs);
+            input.onInterfaceChange(/* up= */ true, nowNs);
             work++;
         }
         return topology == null ? work : work + topology.doWork(nowNs);
@@ -309,7 +309,7 @@ public final class LibknetTransport implements RingTransport {
 
     private KnetHandle openHandle(final int nodeId) {
         try {
-            return KnetHandle.open(nodeId, log.descriptor(), KnetLog.DEBUG, true, routing);
+            return KnetHandle.open(nodeId, log.descriptor(), KnetLog.DEBUG, /* privileged= */ true, routing);
         } catch (final LinuxException e) {
             if (e.errno() != LinuxAbi.ENAMETOOLONG) {
                 throw e;
@@ -320,7 +320,7 @@ public final class LibknetTransport implements RingTransport {
                 throw e;
             }
             LOG.warn("knet_handle_new failed with large socket buffers, retrying without them");
-            return KnetHandle.open(nodeId, log.descriptor(), KnetLog.DEBUG, false, routing);
+            return KnetHandle.open(nodeId, log.descriptor(), KnetLog.DEBUG, /* privileged= */ false, routing);
         }
     }
 

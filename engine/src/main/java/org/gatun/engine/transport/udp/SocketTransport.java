@@ -412,7 +412,7 @@ public abstract class SocketTransport implements RingTransport {
         open = true;
         bound = local;
         needsJoin = false;
-        report(true, local.address(), nowNs);
+        report(/* up= */ true, local.address(), nowNs);
     }
 
     private void interfaceDown(final long nowNs) {
@@ -423,7 +423,7 @@ public abstract class SocketTransport implements RingTransport {
         }
         closeIfOpen();
         bindFailures = 0;
-        report(false, link.bindAddress(), nowNs);
+        report(/* up= */ false, link.bindAddress(), nowNs);
     }
 
     private void retryBind(final InetAddress address, final int error, final long nowNs) {

@@ -107,11 +107,11 @@ class JournalRecorderTest {
     }
 
     private void passWithToken(final long ms) {
-        pass(ms, true);
+        pass(ms, /* hasToken= */ true);
     }
 
     private void passWithoutToken(final long ms) {
-        pass(ms, false);
+        pass(ms, /* hasToken= */ false);
     }
 
     private static int[] without(final int[] nodes, final int[] others) {

@@ -225,16 +225,22 @@ class LoggingSystemTest {
         start("timestamp: off/to_syslog: no");
         final LogTarget common = settings("debug: on").common();
         final LogTarget target = new LogTarget(
-                true,
-                false,
-                true,
+                /* toStderr= */ true,
+                /* toSyslog= */ false,
+                /* toLogfile= */ true,
                 directory.resolve("missing").resolve("log").toString(),
                 common.logfilePriority(),
                 common.syslogPriority(),
                 common.syslogFacility(),
                 common.debug());
-        final LoggingSettings bad =
-                new LoggingSettings(LoggingSettings.Timestamp.OFF, false, false, true, target, Map.of(), null);
+        final LoggingSettings bad = new LoggingSettings(
+                LoggingSettings.Timestamp.OFF,
+                /* fileline= */ false,
+                /* functionName= */ false,
+                /* blackbox= */ true,
+                target,
+                Map.of(),
+                null);
         final ConfigurationException e = assertThrows(ConfigurationException.class, () -> logging.check(bad));
         assertEquals(ConfigurationException.EXIT_LOGGING, e.exitStatus());
         assertTrue(e.getMessage().endsWith("No such file or directory"), e.getMessage());

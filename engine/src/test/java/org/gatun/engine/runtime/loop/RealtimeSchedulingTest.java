@@ -46,7 +46,12 @@ class RealtimeSchedulingTest {
 
         public static void main(final String[] arguments) throws IOException {
             RealtimeScheduling.apply(new SystemSettings(
-                    IpcTransportType.SHM, Boolean.parseBoolean(arguments[0]), "max", "no", false, null));
+                    IpcTransportType.SHM,
+                    Boolean.parseBoolean(arguments[0]),
+                    "max",
+                    "no",
+                    /* allowKnetHandleFallback= */ false,
+                    null));
             final WorkerThread later = new WorkerThread("later");
             later.start();
             try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {

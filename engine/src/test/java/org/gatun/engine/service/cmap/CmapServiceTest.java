@@ -453,7 +453,7 @@ final class CmapServiceTest {
             Marshal.putName(message, 48, "totem.config_version");
             Marshal.putLong(
                     message, 48 + 272, random.nextInt(40) - 20 + (random.nextBoolean() ? Long.MAX_VALUE - 300 : 0));
-            node.manager().onDeliver(GroupName.SERVICES, 4, message, 0, random.nextInt(700), false);
+            node.manager().onDeliver(GroupName.SERVICES, 4, message, 0, random.nextInt(700), /* foreignOrder= */ false);
         }
         assertEquals(CsError.OK, set("test.alive", ConfigValue.ofU8(1)));
     }

@@ -62,7 +62,7 @@ final class ContestedMessagesTest {
         writer.multicast("contested");
         ring.run();
         node.manager().onContestedMessages();
-        service.onQuorumState(true, new int[] {1});
+        service.onQuorumState(/* nowQuorate= */ true, new int[] {1});
     }
 
     private MemorySegment call(final TestSession session, final int id, final int argument) {
@@ -128,7 +128,7 @@ final class ContestedMessagesTest {
         final CpgClient member = new CpgClient(node, 106);
         final TestSession tracker = track(106);
         member.join("g");
-        service.onQuorumState(false, new int[] {1});
+        service.onQuorumState(/* nowQuorate= */ false, new int[] {1});
         assertEquals(List.of(0), reports(tracker));
         node.manager().onContestedMessages();
         withoutQuorum.multicast("minority");
@@ -136,7 +136,7 @@ final class ContestedMessagesTest {
         member.events();
         withoutQuorum.leave("g");
         ring.run();
-        service.onQuorumState(true, new int[] {1});
+        service.onQuorumState(/* nowQuorate= */ true, new int[] {1});
         assertEquals(List.of(1), reports(tracker));
     }
 
@@ -148,12 +148,12 @@ final class ContestedMessagesTest {
         member.join("g");
         ring.run();
         member.events();
-        service.onQuorumState(false, new int[] {1});
+        service.onQuorumState(/* nowQuorate= */ false, new int[] {1});
         assertEquals(List.of(0), reports(tracker));
         node.manager().onUnconfirmedMessages();
         withoutQuorum.multicast("unconfirmed");
         ring.run();
-        service.onQuorumState(true, new int[] {1});
+        service.onQuorumState(/* nowQuorate= */ true, new int[] {1});
         assertEquals(List.of(), reports(tracker));
         assertEquals(1, member.events().size());
         run(10);

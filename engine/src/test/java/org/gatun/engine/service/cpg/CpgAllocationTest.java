@@ -66,7 +66,7 @@ final class CpgAllocationTest {
             if (pending != null) {
                 final GroupName group = pending;
                 pending = null;
-                manager.onDeliver(group, 1, buffer, 5, length, false);
+                manager.onDeliver(group, 1, buffer, 5, length, /* foreignOrder= */ false);
             }
             if (tokenCallback) {
                 tokenCallback = false;
@@ -173,8 +173,10 @@ final class CpgAllocationTest {
                 new StatisticsMap(),
                 () -> 0);
         loop.manager.load(new CpgService());
-        loop.manager.onConfigurationChange(true, new RingId(1, 4), new int[0], new int[0], new int[0]);
-        loop.manager.onConfigurationChange(false, new RingId(1, 4), new int[] {1}, new int[0], new int[] {1});
+        loop.manager.onConfigurationChange(
+                /* transitional= */ true, new RingId(1, 4), new int[0], new int[0], new int[0]);
+        loop.manager.onConfigurationChange(
+                /* transitional= */ false, new RingId(1, 4), new int[] {1}, new int[0], new int[] {1});
         drain(loop);
         return loop;
     }

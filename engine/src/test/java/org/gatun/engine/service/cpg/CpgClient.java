@@ -233,9 +233,9 @@ final class CpgClient {
                 if (event.byteSize() != CpgMessages.configurationLength(count) + (hasIncarnation ? 8L * count : 0)) {
                     throw new AssertionError("wrong length: " + event.byteSize());
                 }
-                yield group + " members" + records(event, 0, members, false) + " left"
-                        + records(event, members, left, true)
-                        + " joined" + records(event, members + left, joined, true);
+                yield group + " members" + records(event, 0, members, /* reasons= */ false) + " left"
+                        + records(event, members, left, /* reasons= */ true)
+                        + " joined" + records(event, members + left, joined, /* reasons= */ true);
             }
             case CpgMessages.DELIVER_EVENT ->
                 group + " message " + Marshal.getInt(event, CpgMessages.DELIVER_NODE_ID)

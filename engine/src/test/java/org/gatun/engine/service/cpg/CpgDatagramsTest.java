@@ -103,7 +103,7 @@ final class CpgDatagramsTest {
     void shouldNotReportTheOldRingWhenAJoinCompletesAfterTheMarker() {
         final CpgClient late = new CpgClient(two, 202).enableDatagrams();
         assertEquals(CsError.OK, late.join("h", CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION));
-        two.manager().onConfigurationChange(true, new RingId(1, 8), new int[] {1, 2}, NONE, NONE);
+        two.manager().onConfigurationChange(/* transitional= */ true, new RingId(1, 8), new int[] {1, 2}, NONE, NONE);
         ring.run();
         assertEquals(List.of("ring end", "h members[2:202] left[] joined[2:202/1]"), late.events());
     }

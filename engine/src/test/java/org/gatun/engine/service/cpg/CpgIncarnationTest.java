@@ -52,7 +52,14 @@ final class CpgIncarnationTest {
         Marshal.putInt(message, CpgExecMessages.GROUP + Marshal.NAME_TEXT, 'g');
         Marshal.putInt(message, CpgExecMessages.PID, 200);
         Marshal.putLong(message, size, incarnation);
-        one.manager().onDeliver(GroupName.SERVICES, 2, message, 0, incarnation == 0 ? size : size + Long.BYTES, false);
+        one.manager()
+                .onDeliver(
+                        GroupName.SERVICES,
+                        2,
+                        message,
+                        0,
+                        incarnation == 0 ? size : size + Long.BYTES,
+                        /* foreignOrder= */ false);
     }
 
     @Test

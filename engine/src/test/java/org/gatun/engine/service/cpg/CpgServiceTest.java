@@ -392,7 +392,7 @@ final class CpgServiceTest {
                             change(CpgExecMessages.JOIN, pid),
                             0,
                             CpgExecMessages.JOIN_LENGTH,
-                            false);
+                            /* foreignOrder= */ false);
         }
         a.events();
 
@@ -439,7 +439,7 @@ final class CpgServiceTest {
                         change(CpgExecMessages.LEAVE, 99),
                         0,
                         CpgExecMessages.JOIN_LENGTH,
-                        false);
+                        /* foreignOrder= */ false);
         assertEquals(List.of(), a.events());
     }
 
@@ -669,7 +669,7 @@ final class CpgServiceTest {
     }
 
     private void deliver(final int nodeId, final MemorySegment message, final int length) {
-        one.manager().onDeliver(GroupName.SERVICES, nodeId, message, 0, length, false);
+        one.manager().onDeliver(GroupName.SERVICES, nodeId, message, 0, length, /* foreignOrder= */ false);
     }
 
     @Test

@@ -108,6 +108,13 @@ final class PloadServiceTest {
 
     private void deliver(final String hex) {
         final byte[] bytes = HexFormat.of().parseHex(hex);
-        one.manager().onDeliver(GroupName.SERVICES, 3, MemorySegment.ofArray(bytes), 0, bytes.length, false);
+        one.manager()
+                .onDeliver(
+                        GroupName.SERVICES,
+                        3,
+                        MemorySegment.ofArray(bytes),
+                        0,
+                        bytes.length,
+                        /* foreignOrder= */ false);
     }
 }

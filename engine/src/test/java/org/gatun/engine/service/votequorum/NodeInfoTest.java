@@ -23,7 +23,10 @@ final class NodeInfoTest {
         Marshal.putInt(message, 16, id);
         Marshal.putInt(message, 20, 1);
         Marshal.putInt(message, 24, 3);
-        ring.node(1).manager().onDeliver(GroupName.SERVICES, from, message, 0, VoteMessages.NODE_INFO_LENGTH, false);
+        ring.node(1)
+                .manager()
+                .onDeliver(
+                        GroupName.SERVICES, from, message, 0, VoteMessages.NODE_INFO_LENGTH, /* foreignOrder= */ false);
     }
 
     @Test

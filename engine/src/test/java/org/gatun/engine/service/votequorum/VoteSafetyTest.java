@@ -30,11 +30,11 @@ final class VoteSafetyTest {
 
     /** Quorum option sets, and whether nodes may restart and lose their state under them. */
     enum Options {
-        PLAIN(true, Map.of()),
-        WAIT_FOR_ALL(true, Map.of("wait_for_all", on())),
-        LOWEST(false, Map.of("wait_for_all", on(), "auto_tie_breaker", on())),
+        PLAIN(/* restarts= */ true, Map.of()),
+        WAIT_FOR_ALL(/* restarts= */ true, Map.of("wait_for_all", on())),
+        LOWEST(/* restarts= */ false, Map.of("wait_for_all", on(), "auto_tie_breaker", on())),
         HIGHEST(
-                false,
+                /* restarts= */ false,
                 Map.of("wait_for_all", on(), "auto_tie_breaker", on(), "auto_tie_breaker_node", text("highest")));
 
         private final boolean restarts;

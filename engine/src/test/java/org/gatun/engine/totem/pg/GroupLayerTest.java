@@ -33,7 +33,8 @@ final class GroupLayerTest {
     void shouldKeepAPendingMessageOutOfTheSynchronisation() {
         try (SingleNodeRing node = new SingleNodeRing().started()) {
             assertTrue(node.send(MemorySegment.ofArray(new byte[32]), 16, 16));
-            node.layer.onConfigurationChange(true, node.ring.ringId(), node.ring.members(), new int[0], new int[0]);
+            node.layer.onConfigurationChange(
+                    /* transitional= */ true, node.ring.ringId(), node.ring.members(), new int[0], new int[0]);
             node.ring.sender().synchronising();
             node.run(300);
             assertEquals(0, node.messages.size());

@@ -325,10 +325,10 @@ final class MessagePackerTest {
         return packets.stream()
                 .map(packet -> {
                     final SegmentView s = new SegmentView(MemorySegment.ofArray(packet));
-                    assertTrue(PacketFormat.isValid(s, 0, packet.length, false));
+                    assertTrue(PacketFormat.isValid(s, 0, packet.length, /* bigEndian= */ false));
                     final List<Integer> lengths = new ArrayList<>();
-                    for (int i = 0; i < PacketFormat.count(s, 0, false); i++) {
-                        lengths.add(PacketFormat.pieceLength(s, 0, i, false));
+                    for (int i = 0; i < PacketFormat.count(s, 0, /* bigEndian= */ false); i++) {
+                        lengths.add(PacketFormat.pieceLength(s, 0, i, /* bigEndian= */ false));
                     }
                     return "f" + PacketFormat.fragmented(s, 0) + " c" + PacketFormat.continuation(s, 0) + " " + lengths;
                 })

@@ -63,7 +63,7 @@ final class MessageReassemblyBufferTest {
             swap(packet, piece, piece + 2);
             piece += length;
         }
-        node.unpacker.onPacket(new TestPacket(RecordingPacketReceiver.SENDER, s, true));
+        node.unpacker.onPacket(new TestPacket(RecordingPacketReceiver.SENDER, s, /* isBigEndian= */ true));
         assertEquals(List.of(32, 32, 32), lengths());
         node.packet(packet);
         assertEquals(1, node.counters.rxMsgDropped);
@@ -117,12 +117,12 @@ final class MessageReassemblyBufferTest {
     @Test
     void shouldReassembleEachPhaseSeparately() {
         final byte[] message = RecordingPacketReceiver.message(1);
-        node.unpacker.onSynchronisation(false);
+        node.unpacker.onSynchronisation(/* begins= */ false);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.unpacker.onSynchronisation(true);
+        node.unpacker.onSynchronisation(/* begins= */ true);
         node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(2)));
         assertEquals(1, node.messages.size());
-        node.unpacker.onSynchronisation(false);
+        node.unpacker.onSynchronisation(/* begins= */ false);
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(List.of(1, 1), lengths());
     }
@@ -132,8 +132,13 @@ final class MessageReassemblyBufferTest {
         final byte[] message = RecordingPacketReceiver.message(1);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
         node.unpacker.onConfigurationChange(
-                true, new RingId(1, 8), new int[] {1}, new int[] {RecordingPacketReceiver.SENDER}, new int[0]);
-        node.unpacker.onConfigurationChange(false, new RingId(1, 8), new int[] {1}, new int[0], new int[0]);
+                /* transitional= */ true,
+                new RingId(1, 8),
+                new int[] {1},
+                new int[] {RecordingPacketReceiver.SENDER},
+                new int[0]);
+        node.unpacker.onConfigurationChange(
+                /* transitional= */ false, new RingId(1, 8), new int[] {1}, new int[0], new int[0]);
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(0, node.messages.size());
         node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(2)));
@@ -146,7 +151,11 @@ final class MessageReassemblyBufferTest {
         final byte[] message = RecordingPacketReceiver.message(1);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
         node.unpacker.onConfigurationChange(
-                true, new RingId(1, 8), new int[] {1}, new int[] {RecordingPacketReceiver.SENDER}, new int[0]);
+                /* transitional= */ true,
+                new RingId(1, 8),
+                new int[] {1},
+                new int[] {RecordingPacketReceiver.SENDER},
+                new int[0]);
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(1, node.messages.size());
     }
@@ -156,7 +165,11 @@ final class MessageReassemblyBufferTest {
         final byte[] message = RecordingPacketReceiver.message(1);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
         node.unpacker.onConfigurationChange(
-                false, new RingId(1, 8), new int[] {1, RecordingPacketReceiver.SENDER}, new int[0], new int[] {4});
+                /* transitional= */ false,
+                new RingId(1, 8),
+                new int[] {1, RecordingPacketReceiver.SENDER},
+                new int[0],
+                new int[] {4});
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(1, node.messages.size());
     }
@@ -270,8 +283,8 @@ final class MessageReassemblyBufferTest {
                 continue;
             }
             final List<Integer> lengths = new ArrayList<>();
-            for (int i = 0; i < PacketFormat.count(s, 0, false); i++) {
-                lengths.add(PacketFormat.pieceLength(s, 0, i, false));
+            for (int i = 0; i < PacketFormat.count(s, 0, /* bigEndian= */ false); i++) {
+                lengths.add(PacketFormat.pieceLength(s, 0, i, /* bigEndian= */ false));
             }
             if (lengths.equals(Arrays.asList(pieces))) {
                 return packet;

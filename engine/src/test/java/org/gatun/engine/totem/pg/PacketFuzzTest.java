@@ -64,7 +64,7 @@ final class PacketFuzzTest {
                 case 5 -> node.unpacker.onSynchronisation((opcode & BIG) != 0);
                 case 6 ->
                     node.unpacker.onConfigurationChange(
-                            true, new RingId(1, 8), new int[] {1}, new int[] {sender}, new int[0]);
+                            /* transitional= */ true, new RingId(1, 8), new int[] {1}, new int[] {sender}, new int[0]);
                 default -> {
                     for (int other = 0; other < SENDERS; other++) {
                         receivedBytes += deliver(

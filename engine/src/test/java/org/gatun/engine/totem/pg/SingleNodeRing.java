@@ -78,7 +78,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
     /** Starts the ring and completes its first synchronisation. */
     SingleNodeRing started() {
         ring.start(nowNs);
-        ring.onInterfaceChange(true, nowNs);
+        ring.onInterfaceChange(/* up= */ true, nowNs);
         for (int i = 0; i < 10_000 && !regular; i++) {
             run(1);
         }
@@ -205,7 +205,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
         if (--visitsUntilGather > 0) {
             ring.requestTokenCallback();
         } else if (visitsUntilGather == 0) {
-            ring.onInterfaceChange(true, nowNs);
+            ring.onInterfaceChange(/* up= */ true, nowNs);
         }
     }
 

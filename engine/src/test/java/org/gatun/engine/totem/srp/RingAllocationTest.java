@@ -54,7 +54,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
                 new RingEventListener() {},
                 StubRingHost.options(Arena.ofAuto(), bound -> 0));
         ring.start(nowNs);
-        ring.onInterfaceChange(true, nowNs);
+        ring.onInterfaceChange(/* up= */ true, nowNs);
         form();
         final OrfToken token = new OrfToken(Arena.ofAuto().allocate(OrfToken.LENGTH_MAX));
         visits(token, 30_000);
@@ -113,7 +113,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
         for (int i = 0; i < MESSAGES_PER_VISIT; i++) {
             final PooledFrame own = ring.sender().claim(1000);
             own.setLength(McastMessage.LENGTH + 1000);
-            ring.sender().ordinaryQueue().add(own, false);
+            ring.sender().ordinaryQueue().add(own, /* isSafe= */ false);
             token.seq++;
             McastMessage.write(view.wrap(frame, 0, McastMessage.LENGTH), TotemHeader.NOT_ENCAPSULATED, OTHER, 0);
             McastMessage.stamp(view, token.seq, 0, token.ringRep, token.ringSeq);

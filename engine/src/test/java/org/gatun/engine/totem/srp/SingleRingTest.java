@@ -54,7 +54,7 @@ final class SingleRingTest {
 
     private void form(final Arena arena) {
         start(arena);
-        ring.onInterfaceChange(true, nowNs);
+        ring.onInterfaceChange(/* up= */ true, nowNs);
         run(1000);
         ring.synchronisationComplete();
     }
@@ -80,7 +80,7 @@ final class SingleRingTest {
         final PooledFrame frame = ring.sender().claim(Integer.BYTES);
         frame.putInt(McastMessage.LENGTH, value);
         frame.setLength(McastMessage.LENGTH + Integer.BYTES);
-        ring.sender().ordinaryQueue().add(frame, false);
+        ring.sender().ordinaryQueue().add(frame, /* isSafe= */ false);
     }
 
     @Test
@@ -91,7 +91,7 @@ final class SingleRingTest {
         final byte[] join = new byte[JoinMessage.LENGTH_MAX];
         receive(join, JoinMessage.encode(new Frame(MemorySegment.ofArray(join)), 2, 4, other, new NodeSet()));
         assertEquals(List.of(), host.destinations);
-        ring.onInterfaceChange(true, nowNs);
+        ring.onInterfaceChange(/* up= */ true, nowNs);
         assertEquals(RingState.GATHER, ring.state());
         assertFalse(host.destinations.isEmpty());
     }

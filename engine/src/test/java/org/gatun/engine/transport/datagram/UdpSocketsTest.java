@@ -35,9 +35,9 @@ class UdpSocketsTest {
 
     @Test
     void shouldDiscardPendingDatagramsAfterSocketError() {
-        final int fd = UdpSockets.open(false, 1 << 16);
+        final int fd = UdpSockets.open(/* ipv6= */ false, 1 << 16);
         try (Arena arena = Arena.ofConfined()) {
-            UdpSockets.tuneForUnicast(fd, false, 0);
+            UdpSockets.tuneForUnicast(fd, /* ipv6= */ false, 0);
             final MemorySegment own = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             UdpSockets.bind(fd, LOOPBACK, 0, 0);
             Errno.check(

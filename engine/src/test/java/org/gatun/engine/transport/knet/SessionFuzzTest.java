@@ -124,7 +124,7 @@ final class SessionFuzzTest {
             for (int id = 1; id <= NODES; id++) {
                 nodes.add(new Node(id));
             }
-            nodes.forEach(node -> node.start(true));
+            nodes.forEach(node -> node.start(/* withSessions= */ true));
             advance(STEP_MS);
         }
 

@@ -49,7 +49,7 @@ class KnetInteropTest {
         for (int id = 1; id <= NODES; id++) {
             final TotemSettings settings = settings(id, totem);
             final RingTransport transport = id == 2
-                    ? new LibknetTransport(settings, true)
+                    ? new LibknetTransport(settings, /* fallbackAllowed= */ true)
                     : new KnetTransport(settings, GatunSettings.Crypto.AUTO, SessionSettings.DEFAULT);
             transports.add(transport);
             nodes.add(new KnetNode(transport));

@@ -47,7 +47,7 @@ public final class KnetNode implements AutoCloseable, TransportListener {
     private int marks;
 
     KnetNode(final TotemSettings settings) {
-        final LibknetTransport libknet = new LibknetTransport(settings, true);
+        final LibknetTransport libknet = new LibknetTransport(settings, /* fallbackAllowed= */ true);
         this(libknet, libknet);
     }
 

@@ -38,7 +38,8 @@ final class LibknetPacketFuzzTest {
     /** All inputs share one cluster, so state left by earlier inputs is part of the test. */
     @BeforeAll
     static void open() {
-        ring = new ForgedPacketCluster(directory, PORT, settings -> new LibknetTransport(settings, true));
+        ring = new ForgedPacketCluster(
+                directory, PORT, settings -> new LibknetTransport(settings, /* fallbackAllowed= */ true));
     }
 
     @AfterAll

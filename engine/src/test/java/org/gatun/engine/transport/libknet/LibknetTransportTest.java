@@ -263,7 +263,7 @@ class LibknetTransportTest {
 
     @Test
     void shouldReportAddedAndRemovedLinks() {
-        final LibknetTransport transport = new LibknetTransport(settings(1, 3, ""), true);
+        final LibknetTransport transport = new LibknetTransport(settings(1, 3, ""), /* fallbackAllowed= */ true);
         transport.start(IGNORING, 0);
         assertEquals(100_000_000, transport.nextDeadlineNs());
         assertEquals(1, transport.doWork(100_000_000));
@@ -296,7 +296,7 @@ class LibknetTransportTest {
 
     @Test
     void shouldCloseWhenItNeverStarted() {
-        final LibknetTransport transport = new LibknetTransport(settings(1, 2, ""), true);
+        final LibknetTransport transport = new LibknetTransport(settings(1, 2, ""), /* fallbackAllowed= */ true);
         assertEquals(List.of(), transport.knetLinks().all());
         assertFalse(transport.knetLinks().isReachable(1));
         assertEquals(Long.MAX_VALUE, transport.nextDeadlineNs());

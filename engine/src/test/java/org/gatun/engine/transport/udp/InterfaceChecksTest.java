@@ -128,7 +128,8 @@ class InterfaceChecksTest {
         node.start();
         final Path first = socket();
         node.transport.membershipSize(2);
-        node.transport.setInterface(0, new LocalInterface(InetAddress.ofLiteral("127.0.0.9"), 1, true, false));
+        node.transport.setInterface(
+                0, new LocalInterface(InetAddress.ofLiteral("127.0.0.9"), 1, /* up= */ true, /* needsJoin= */ false));
         node.advance(0);
         assertEquals(first, socket());
         node.transport.ringLost(node.nowNs);
@@ -147,7 +148,8 @@ class InterfaceChecksTest {
             node.start();
             final Path first = socket();
             node.transport.membershipSize(2);
-            node.transport.setInterface(0, new LocalInterface(UdpTestNode.address(ONE), index, true, needsJoin));
+            node.transport.setInterface(
+                    0, new LocalInterface(UdpTestNode.address(ONE), index, /* up= */ true, needsJoin));
             node.advance(0);
             final Path second = socket();
             assertNotEquals(first, second);
@@ -216,7 +218,8 @@ class InterfaceChecksTest {
             transport.start(node.input, 0);
             transport.doWork(1000 * UdpTestNode.MS);
             assertEquals(List.of(), node.input.reports);
-            transport.setInterface(0, new LocalInterface(UdpTestNode.address(ONE), 1, true, false));
+            transport.setInterface(
+                    0, new LocalInterface(UdpTestNode.address(ONE), 1, /* up= */ true, /* needsJoin= */ false));
             transport.doWork(1000 * UdpTestNode.MS);
             assertEquals(List.of("up"), node.input.reports);
         }

@@ -40,7 +40,8 @@ class UdpAllocationTest {
         final List<NodeEntry> members = List.of(UdpTestNode.member(1, "127.0.0.1"), UdpTestNode.member(2, "127.0.0.2"));
         final NodeEntry local = members.get(nodeId - 1);
         final SocketTransport transport = SocketTransport.create(UdpTestSettings.unicast(local, port, members));
-        transport.setInterface(0, new LocalInterface(UdpTestNode.address(local), 1, true, false));
+        transport.setInterface(
+                0, new LocalInterface(UdpTestNode.address(local), 1, /* up= */ true, /* needsJoin= */ false));
         transport.start(input, 0);
         transport.doWork(100 * UdpTestNode.MS);
         return transport;

@@ -43,7 +43,8 @@ final class UdpTestNode implements AutoCloseable {
 
     /** Sets the state of the interface, which takes effect with {@link #advance}. */
     UdpTestNode setInterfaceUp(final boolean up) {
-        transport.setInterface(0, new LocalInterface(address(settings.localNode()), LOOPBACK_INDEX, up, false));
+        transport.setInterface(
+                0, new LocalInterface(address(settings.localNode()), LOOPBACK_INDEX, up, /* needsJoin= */ false));
         return this;
     }
 

@@ -36,8 +36,20 @@ final class UdpTestSettings {
             final String blockUnlistedIps) {
         final ConfigMap keys = new ConfigMap();
         keys.put("totem.block_unlisted_ips", ConfigValue.ofString(blockUnlistedIps));
-        final LinkSettings link =
-                new LinkSettings(0, UdpTestNode.address(local), group, false, port, 1, 0, false, 0, 0, 0, 0, 0);
+        final LinkSettings link = new LinkSettings(
+                0,
+                UdpTestNode.address(local),
+                group,
+                /* broadcast= */ false,
+                port,
+                1,
+                0,
+                /* knetSctp= */ false,
+                0,
+                0,
+                0,
+                0,
+                0);
         final TransportKind kind = group == null ? TransportKind.UDPU : TransportKind.UDP;
         return new TotemSettings(
                 kind, null, 0, TotemTunables.of(keys, nodes.size()), null, nodes, local, List.of(link), null);

@@ -47,7 +47,7 @@ final class FailedToReceiveTest {
 
     @Test
     void shouldSurviveALossShorterThanTokenPlusConsensus() {
-        try (ScriptedRing cluster = ringWithMcastLoss(false, 2500)) {
+        try (ScriptedRing cluster = ringWithMcastLoss(/* mixed= */ false, 2500)) {
             final ScriptedNode victim = cluster.node(3);
             final long visitsBefore = victim.statistic("srp.orf_token_rx");
             runBusy(cluster, LinkStateTest.timeoutMs(cluster) - 50);
@@ -87,7 +87,7 @@ final class FailedToReceiveTest {
     @ParameterizedTest
     @ValueSource(ints = {50, 2500})
     void shouldPaceTheTokenSoThatACMemberDoesNotRunOutOfVisits(final int failRecvConst) {
-        try (ScriptedRing cluster = ringWithMcastLoss(true, failRecvConst)) {
+        try (ScriptedRing cluster = ringWithMcastLoss(/* mixed= */ true, failRecvConst)) {
             final ScriptedNode victim = cluster.node(3);
             final long hopsBefore = victim.lastTokenSeqSent;
             runBusy(cluster, victim.parameters.token() - victim.parameters.tokenRetransmit());

@@ -63,11 +63,11 @@ final class FencingDeadlineTest {
     }
 
     private static ScriptedRing busyRing(final int nodes, final int deviceVotes) {
-        return busyRing(nodes, deviceVotes, false);
+        return busyRing(nodes, deviceVotes, /* mixed= */ false);
     }
 
     private static ScriptedRing busyMixedRing(final int nodes, final int deviceVotes) {
-        return busyRing(nodes, deviceVotes, true);
+        return busyRing(nodes, deviceVotes, /* mixed= */ true);
     }
 
     private static int deadlineMs(final ScriptedRing cluster) {

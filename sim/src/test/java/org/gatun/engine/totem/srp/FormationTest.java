@@ -208,7 +208,9 @@ final class FormationTest {
     void shouldGatherAgainWhenAnInterfaceChanges() {
         try (ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2);
-            cluster.node(1).ring.onInterfaceChange(true, cluster.node(1).nowNs());
+            cluster.node(1)
+                    .ring
+                    .onInterfaceChange(/* up= */ true, cluster.node(1).nowNs());
             assertEquals(RingState.GATHER, cluster.node(1).ring.state());
             assertEquals(GatherReason.INTERFACE_CHANGE, cluster.node(1).gathers.getLast());
             cluster.run(20);

@@ -79,11 +79,11 @@ final class LatencyTest {
     }
 
     private static Latencies measure(final ScriptedRing cluster, final int perSecond) {
-        return measure(cluster, perSecond, false);
+        return measure(cluster, perSecond, /* safe= */ false);
     }
 
     private static Latencies measureSafe(final ScriptedRing cluster, final int perSecond) {
-        return measure(cluster, perSecond, true);
+        return measure(cluster, perSecond, /* safe= */ true);
     }
 
     private static void lose(final ScriptedRing cluster, final double percent) {

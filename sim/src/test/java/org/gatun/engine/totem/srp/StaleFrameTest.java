@@ -61,7 +61,7 @@ final class StaleFrameTest {
     }
 
     private void recordMixed() {
-        record(true);
+        record(/* mixed= */ true);
     }
 
     private List<Sent> recorded(final Predicate<Sent> filter) {

@@ -107,8 +107,8 @@ final class ConnectivityGraph {
                 ringOf[a].set(b, a == b || (!broken && reportsSameRing(a, b)));
             }
         }
-        nextRings = partition(gathering, false);
-        mergeable = ownClique(true);
+        nextRings = partition(gathering, /* keepsRings= */ false);
+        mergeable = ownClique(/* keepsRings= */ true);
     }
 
     /** Returns whether one node reports another as a member, and that node reports no other ring. */
@@ -347,7 +347,8 @@ final class ConnectivityGraph {
     /** Returns the ids of this node's clique, as if no ring had to be kept, separated by spaces. */
     String bestRing() {
         final StringJoiner text = new StringJoiner(" ");
-        ownClique(false).stream().forEach(vertex -> text.add(Integer.toUnsignedString(nodes.get(vertex))));
+        ownClique(/* keepsRings= */ false).stream()
+                .forEach(vertex -> text.add(Integer.toUnsignedString(nodes.get(vertex))));
         return text.toString();
     }
 

@@ -206,7 +206,7 @@ public final class FencingDeadline {
     /** Records when the token of a new ring arrived, which shows that all its members were present. */
     public void onToken(final long arrivalNs) {
         for (int i = 0; i < ring.newMembers().size(); i++) {
-            setPresent(ring.newMembers().get(i), true, arrivalNs);
+            setPresent(ring.newMembers().get(i), /* present= */ true, arrivalNs);
         }
     }
 

@@ -252,9 +252,9 @@ final class LinkStateProber {
                 length = other.encode(bytes, length);
             }
         }
-        ring.network.useAllLinks(true);
+        ring.network.useAllLinks(/* all= */ true);
         ring.multicastToOthers(bytes, length);
-        ring.network.useAllLinks(false);
+        ring.network.useAllLinks(/* all= */ false);
         dueNs = nowNs + detector.intervalNs();
         earliestNs = nowNs + holdDownNs(length);
     }

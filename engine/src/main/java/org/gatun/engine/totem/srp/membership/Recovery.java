@@ -206,7 +206,8 @@ public final class Recovery {
         ring.install(committed.capabilities);
         ring.counters.tokenGaps.onInstall(ring, left.size() > 0, joined.size() > 0);
         final RingId id = ring.id();
-        ring.listener.onConfigurationChange(true, id, transMembers.toArray(), left.toArray(), new int[0]);
+        ring.listener.onConfigurationChange(
+                /* transitional= */ true, id, transMembers.toArray(), left.toArray(), new int[0]);
         sender.synchronising();
         // All transitional members have the remaining messages, but the departed members may not.
         receiveWindow.deliver(oldRing.highSeq(), oldRing.highSeq(), transMembers);
@@ -216,7 +217,8 @@ public final class Recovery {
             ring.listener.onContestedMessages();
         }
         ring.listener.onSynchronisation();
-        ring.listener.onConfigurationChange(false, id, ring.newMembers().toArray(), new int[0], joined.toArray());
+        ring.listener.onConfigurationChange(
+                /* transitional= */ false, id, ring.newMembers().toArray(), new int[0], joined.toArray());
         receiveWindow.adoptRecoveryQueue();
         ring.trace.membershipFormed(id, ring.members().toArray(), joined.toArray(), left.toArray(), failed.toArray());
         ring.enter(RingState.OPERATIONAL, null);

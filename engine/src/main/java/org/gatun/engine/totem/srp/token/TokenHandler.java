@@ -495,7 +495,7 @@ public final class TokenHandler implements OrfTokenSource {
 
     /** Continues the visit because something waits for the rotation. */
     private void continueVisit(final long nowNs) {
-        continueVisit(false, nowNs);
+        continueVisit(/* isIdle= */ false, nowNs);
     }
 
     /**
@@ -523,11 +523,11 @@ public final class TokenHandler implements OrfTokenSource {
         }
         updateAru();
         final boolean hasCallback = demand.hasCallback();
-        endVisit(false, false, false, 0, nowNs);
+        endVisit(/* mayPark= */ false, /* mayHold= */ false, /* installs= */ false, 0, nowNs);
         lastToken.expectHold(token.parked && isIdle);
         timeRotation(nowNs);
         deliverAndReport(hasCallback, nowNs);
-        heartbeat(true, nowNs);
+        heartbeat(/* forwarded= */ true, nowNs);
     }
 
     private void updateAru() {
@@ -570,7 +570,7 @@ public final class TokenHandler implements OrfTokenSource {
         if (holdsParkedToken()) {
             continueVisit(nowNs);
         } else if (mayBeHeld()) {
-            lastToken.expectHold(false);
+            lastToken.expectHold(/* isExpected= */ false);
             sendHoldCancel();
         }
     }

@@ -106,7 +106,7 @@ public final class TokenRetransmitter {
         // The link in use may be dead, or the successor may have removed it, for longer than the token can wait.
         ring.network.useAllLinks(ring.offers(ProtocolExtension.FAST_RETRANSMIT));
         send(nowNs);
-        ring.network.useAllLinks(false);
+        ring.network.useAllLinks(/* all= */ false);
     }
 
     /** Sends the stored token, and restarts the period of {@code token_retransmit}. */

@@ -82,8 +82,8 @@ public final class NodeSet {
      */
     public void setDifference(final NodeSet full, final NodeSet less) {
         final int before = full.size;
-        copyIf(full.ids, before, ids, less, false);
-        size = copyIf(full.sorted, before, sorted, less, false);
+        copyIf(full.ids, before, ids, less, /* contained= */ false);
+        size = copyIf(full.sorted, before, sorted, less, /* contained= */ false);
     }
 
     /**
@@ -116,8 +116,8 @@ public final class NodeSet {
 
     /** Removes the elements that are not in {@code other}. */
     public void retain(final NodeSet other) {
-        copyIf(ids, size, ids, other, true);
-        size = copyIf(sorted, size, sorted, other, true);
+        copyIf(ids, size, ids, other, /* contained= */ true);
+        size = copyIf(sorted, size, sorted, other, /* contained= */ true);
     }
 
     public boolean isSubsetOf(final NodeSet other) {

@@ -47,12 +47,12 @@ public final class ControlFrameSender {
 
     /** Sends a ping, and returns the timestamp that the pong will echo. */
     long ping(final PeerLink link, final long nowNs) {
-        return sendPing(link, true, nowNs);
+        return sendPing(link, /* timed= */ true, nowNs);
     }
 
     /** Sends an untimed ping, which only announces the sequence number. */
     void announceSequence(final PeerLink link, final long nowNs) {
-        sendPing(link, false, nowNs);
+        sendPing(link, /* timed= */ false, nowNs);
     }
 
     private long sendPing(final PeerLink link, final boolean timed, final long nowNs) {
@@ -100,7 +100,7 @@ public final class ControlFrameSender {
     /** Sends a ping in knet's format. A peer that supports session keys replies with an offer, any other with a pong. */
     public void challenge(final PeerLink link, final long nowNs) {
         putPing(link, KnetFrame.CHALLENGE, sequence, nowNs);
-        sendUncounted(link, false, KnetFrame.PING_LENGTH);
+        sendUncounted(link, /* inSession= */ false, KnetFrame.PING_LENGTH);
     }
 
     /**
@@ -126,13 +126,13 @@ public final class ControlFrameSender {
         } else {
             KnetFrame.putHeader(frame, KnetFrame.PONG, nodeId);
         }
-        return path.socket.port.send(path.endpoint, datagram.segment(), seal(link, false, length));
+        return path.socket.port.send(path.endpoint, datagram.segment(), seal(link, /* inSession= */ false, length));
     }
 
     /** Answers a ping in knet's format, although the peer has a session. The ping must not offer session keys. */
     public void legacyPong(final PeerLink link, final byte[] ping) {
         copy(ping, KnetFrame.PONG, KnetFrame.PING_LENGTH);
-        sendUncounted(link, false, KnetFrame.PING_LENGTH);
+        sendUncounted(link, /* inSession= */ false, KnetFrame.PING_LENGTH);
     }
 
     /** Sends a {@link KeyExchangeFrame} on all links of a peer, whether they are up or not. */

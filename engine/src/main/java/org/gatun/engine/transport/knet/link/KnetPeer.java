@@ -155,7 +155,7 @@ public final class KnetPeer {
         }
         markLinksInUse();
         if (all) {
-            selectUpLinks(false);
+            selectUpLinks(/* skipOverdue= */ false);
         } else if (policy == LinkPolicy.ROUND_ROBIN && selectedCount > 0) {
             roundRobinIndex = (roundRobinIndex + 1) % selectedCount;
             selectedLinks[0] = selectedLinks[roundRobinIndex];

@@ -86,7 +86,7 @@ public final class LinkQualityMonitor {
 
     private void suspect(final PeerLink link, final long nowNs) {
         if (link.health.state() == LinkHealth.State.UP && !link.quality.isDegraded()) {
-            link.peer.measurement.start(link.peer.links, false, Length.SHORT, nowNs);
+            link.peer.measurement.start(link.peer.links, /* mustComplete= */ false, Length.SHORT, nowNs);
             nextNs = Math.min(nextNs, link.peer.measurement.nextDeadlineNs());
         }
     }
@@ -112,17 +112,17 @@ public final class LinkQualityMonitor {
         for (final KnetPeer peer : table.peers()) {
             if (recheck && losesFullPackets(peer)) {
                 peer.needsFullPings = true;
-            } else if (recheck && hasDegradedLink(peer, true)) {
-                peer.measurement.start(peer.links, true, Length.SHORT, nowNs);
+            } else if (recheck && hasDegradedLink(peer, /* mustBeUp= */ true)) {
+                peer.measurement.start(peer.links, /* mustComplete= */ true, Length.SHORT, nowNs);
             } else if (hint && peer.linksUp() > 1) {
-                peer.measurement.start(peer.links, false, Length.SHORT, nowNs);
+                peer.measurement.start(peer.links, /* mustComplete= */ false, Length.SHORT, nowNs);
             }
             advance(peer, nowNs);
             if (peer.needsFullPings && peer.measurement.isIdle()) {
                 peer.needsFullPings = false;
                 peer.measurement.start(peer.links, losesFullPackets(peer), Length.FULL, nowNs);
             }
-            anyDegraded |= hasDegradedLink(peer, false);
+            anyDegraded |= hasDegradedLink(peer, /* mustBeUp= */ false);
             nextNs = Math.min(nextNs, peer.measurement.nextDeadlineNs());
         }
         if (!anyDegraded) {

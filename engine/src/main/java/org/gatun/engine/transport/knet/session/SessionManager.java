@@ -197,7 +197,8 @@ public final class SessionManager {
             handshaker.requestKeys(session);
         }
         if (frame[KeyExchangeFrame.REPLY] != 0) {
-            control.sendKeyExchange(link, KeyExchangeFrame.KEY_STATUS, status(session, false), status.length);
+            control.sendKeyExchange(
+                    link, KeyExchangeFrame.KEY_STATUS, status(session, /* requestsReply= */ false), status.length);
         }
         if (holdsKey) {
             monitor.repeatDeferredPings(link.peer, clock.nowNs());

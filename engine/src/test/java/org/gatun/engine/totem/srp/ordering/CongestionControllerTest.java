@@ -34,7 +34,8 @@ class CongestionControllerTest {
 
     /** Begins a visit, and then samples the rotation as the ring does. */
     private void begin(final int rotation, final boolean othersHaveBacklog, final boolean held) {
-        controller.beginVisit(MAX_MESSAGES, receiveBufferBytes, rotation, othersHaveBacklog, held, false, nowNs);
+        controller.beginVisit(
+                MAX_MESSAGES, receiveBufferBytes, rotation, othersHaveBacklog, held, /* wasDelayed= */ false, nowNs);
         if (nowNs > visitNs && !held) {
             rotations.addSample(nowNs - visitNs);
         }
@@ -178,16 +179,16 @@ class CongestionControllerTest {
     void shouldServeRetransmitRequestsInEmptyRotation() {
         begin(64, OTHERS_IDLE, NOT_HELD);
         for (int i = 0; i < MAX_MESSAGES; i++) {
-            assertTrue(controller.tryRetransmit(1500, false, false));
+            assertTrue(controller.tryRetransmit(1500, /* isLightSender= */ false, /* isStalledAndHeld= */ false));
         }
-        assertFalse(controller.tryRetransmit(1500, false, false));
+        assertFalse(controller.tryRetransmit(1500, /* isLightSender= */ false, /* isStalledAndHeld= */ false));
         assertFalse(controller.tryConsume(1));
     }
 
     /** Every 50th rotation waits for the timer of a C member, and every visit loses a message at random. */
     @Test
     void shouldKeepLongVisitsWhenCorosyncMembersLoseTokens() {
-        controller.beginRing(true, 865, 0, nowNs);
+        controller.beginRing(/* hasCMember= */ true, 865, 0, nowNs);
         receiveBufferBytes = 500_000;
         long sent = 0;
         for (int rotation = 0; rotation < 1000; rotation++) {
@@ -202,7 +203,7 @@ class CongestionControllerTest {
 
     @Test
     void shouldShrinkInMixedRingWhenRotationsStaySlow() {
-        controller.beginRing(true, 865, 0, nowNs);
+        controller.beginRing(/* hasCMember= */ true, 865, 0, nowNs);
         int rotation = 0;
         for (; rotation < 100; rotation++) {
             frames(rotation, NOT_HELD, LONG);
@@ -218,7 +219,7 @@ class CongestionControllerTest {
 
     @Test
     void shouldAllowFramesAsLongAsThePassedBurstsInMixedRing() {
-        controller.beginRing(true, 865, 0, nowNs);
+        controller.beginRing(/* hasCMember= */ true, 865, 0, nowNs);
         assertFalse(controller.passes(8000));
         begin(2, OTHERS_IDLE, HELD);
         assertTrue(controller.tryConsume(8000));
@@ -230,7 +231,7 @@ class CongestionControllerTest {
 
     @Test
     void shouldIgnorePlateauAndShortRotationsAfterAStall() {
-        controller.beginRing(true, 865, 0, nowNs);
+        controller.beginRing(/* hasCMember= */ true, 865, 0, nowNs);
         final int passed = cleanVisits(4);
         visit(865_000);
         feedback(FRAMES_LOST, TOKEN_LOST);
@@ -249,14 +250,14 @@ class CongestionControllerTest {
             token.entrySeq[i] = token.seq + 1 + i;
         }
         token.seq += 100;
-        controller.onFeedback(token, token.seq, false);
+        controller.onFeedback(token, token.seq, /* wasTokenLost= */ false);
         assertTrue(visit(1000) >= full);
         token.aru++;
-        controller.onFeedback(token, token.seq, false);
+        controller.onFeedback(token, token.seq, /* wasTokenLost= */ false);
         final int halved = visit(1000);
         assertTrue(halved < full);
         token.aru++;
-        controller.onFeedback(token, token.seq, false);
+        controller.onFeedback(token, token.seq, /* wasTokenLost= */ false);
         assertTrue(visit(1000) >= halved);
     }
 
@@ -332,7 +333,7 @@ class CongestionControllerTest {
     @Test
     void shouldForgetTheMinimumRotationOfASmallerRing() {
         rotations.addSample(10_000);
-        controller.beginRing(false, 865, 0, nowNs);
+        controller.beginRing(/* hasCMember= */ false, 865, 0, nowNs);
         assertTrue(cleanVisits(5) > 200_000);
     }
 

@@ -17,7 +17,19 @@ class UdpPortTest {
     @CsvSource({"0, 0x10", "34, 0x88"})
     void shouldMarkPacketsAsLibknetDoes(final int dscp, final int tos) {
         final LinkSettings settings = new LinkSettings(
-                0, InetAddress.ofLiteral("127.0.0.1"), null, false, 0, 0, 1, false, 500, 1000, 2048, 2, dscp);
+                0,
+                InetAddress.ofLiteral("127.0.0.1"),
+                null,
+                /* broadcast= */ false,
+                0,
+                0,
+                1,
+                /* knetSctp= */ false,
+                500,
+                1000,
+                2048,
+                2,
+                dscp);
         final UdpPort socket = new UdpPort(Arena.ofAuto(), new SendFailureDetector(System::nanoTime));
         socket.configure(settings);
         socket.bind(-1, 0);

@@ -32,24 +32,36 @@ class KnetPeerTest {
     void shouldPreferALinkThatIsNotOverdue() {
         final PeerLink primary = linkUp(0, 2, 0);
         final PeerLink backup = linkUp(1, 1, 900_000_000L);
-        peer.selectLinks(LinkPolicy.PASSIVE, false);
+        peer.selectLinks(LinkPolicy.PASSIVE, /* all= */ false);
         assertEquals(primary, peer.selectedLinks[0]);
 
         primary.health.checkTimeout(1_100_000_000L);
-        peer.selectLinks(LinkPolicy.PASSIVE, false);
+        peer.selectLinks(LinkPolicy.PASSIVE, /* all= */ false);
         assertEquals(2, peer.linksUp());
         assertEquals(backup, peer.selectedLinks[0]);
 
         backup.health.checkTimeout(2_000_000_000L);
-        peer.selectLinks(LinkPolicy.PASSIVE, false);
+        peer.selectLinks(LinkPolicy.PASSIVE, /* all= */ false);
         assertEquals(primary, peer.selectedLinks[0]);
     }
 
     /** Adds a link with a ping timeout of one second, whose last pong arrived at {@code nowNs}. */
     private PeerLink linkUp(final int number, final int priority, final long nowNs) {
         final InetAddress address = InetAddress.getLoopbackAddress();
-        final LinkSettings settings =
-                new LinkSettings(number, address, null, false, 5405, 0, priority, false, 500, 1000, 2048, 2, 0);
+        final LinkSettings settings = new LinkSettings(
+                number,
+                address,
+                null,
+                /* broadcast= */ false,
+                5405,
+                0,
+                priority,
+                /* knetSctp= */ false,
+                500,
+                1000,
+                2048,
+                2,
+                0);
         final PeerLink link = new PeerLink(
                 peer, settings, new LinkSocket(settings, new FakeNetwork().open(settings), null), address, 0);
         for (int i = 1; i <= 3; i++) {

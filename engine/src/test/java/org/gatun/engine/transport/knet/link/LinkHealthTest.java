@@ -15,7 +15,19 @@ class LinkHealthTest {
     /** Ping interval 500 ms, ping timeout 1000 ms; the link comes up on the third pong. */
     private final LinkHealth health = new LinkHealth(
             new LinkSettings(
-                    0, InetAddress.getLoopbackAddress(), null, false, 5405, 0, 1, false, 500, 1000, 2048, 2, 0),
+                    0,
+                    InetAddress.getLoopbackAddress(),
+                    null,
+                    /* broadcast= */ false,
+                    5405,
+                    0,
+                    1,
+                    /* knetSctp= */ false,
+                    500,
+                    1000,
+                    2048,
+                    2,
+                    0),
             0);
 
     /** Sends a ping that is answered after 2 ms, and returns the resulting state. */

@@ -156,7 +156,7 @@ class LinkMonitorTest {
     @CsvSource({"3, 0, 10", "4, 800, 1200", "-1, 800, 1200", "65539, 800, 1200"})
     void shouldStopPacingOnlyThePeerThatAGatherWaitsFor(
             final int awaited, final long minMs, final long maxMs, @TempDir final Path directory) {
-        final PeerLink third = addThirdNode(true, directory);
+        final PeerLink third = addThirdNode(/* secondUsesLibknet= */ true, directory);
         monitor.doWork(nowNs);
         announceStart(third, KnetFrame.INSTANCE_MARK);
         monitor.expedite(awaited, nowNs);
