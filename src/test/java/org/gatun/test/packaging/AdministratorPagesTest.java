@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class AdministratorPagesTest {
     static final String RUNS_GATUN = "readlink /proc/$(systemctl show -P MainPID corosync)/exe | grep /lib/runtime/";
 
-    private static final String BOTH_ONLINE = "crm_mon -1 | grep -F 'Online: [ alpha beta ]'";
+    static final String BOTH_ONLINE = "crm_mon -1 | grep -F 'Online: [ alpha beta ]'";
 
     @BeforeAll
     static void require() {
