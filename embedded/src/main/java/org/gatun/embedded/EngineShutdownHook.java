@@ -15,12 +15,14 @@ import org.gatun.spi.OpenMailboxes;
  *
  * <p>The JDK has no API that orders hooks. Its shutdown thread starts all of them, and then joins them in the same order. So the
  * earlier hooks have finished when it joins this one. The later ones are the threads that existed when this one was started, but
- * ran only afterwards. A later hook that is a virtual thread is not found.
+ * ran only afterwards. A later hook that is a virtual thread is not found, and a thread that such a hook starts at once is
+ * mistaken for one if it was created long before.
  *
  * <p>The hook is registered only while an engine runs, so that it keeps no class loader alive. Thread-safe.
  */
 final class EngineShutdownHook extends Thread {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+    private static final Duration START_DELAY = Duration.ofMillis(100);
     /** Ends the wait for a thread that was mistaken for a hook, or on a JDK that works differently. */
     private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
@@ -62,6 +64,11 @@ final class EngineShutdownHook extends Thread {
     public void start() {
         shutdownThread = Thread.currentThread();
         firstNewThreadId = Thread.ofVirtual().unstarted(() -> {}).threadId();
+        // No later hook can start meanwhile, but a thread that a pool has just created does.
+        final long endNs = System.nanoTime() + START_DELAY.toNanos();
+        while (endNs - System.nanoTime() > 0) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
         earlierThreads = Thread.getAllStackTraces().keySet();
         super.start();
     }
@@ -95,8 +102,17 @@ final class EngineShutdownHook extends Thread {
         return thread != this && thread.threadId() < firstNewThreadId && !earlierThreads.contains(thread);
     }
 
+    /** Tests twice, because the shutdown thread may also be blocked by a hook that holds its own monitor. It then stays so. */
+    private boolean isJoined() {
+        if (!blocksShutdownThread()) {
+            return false;
+        }
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        return blocksShutdownThread();
+    }
+
     /** A thread that joins this one waits on its monitor. A notification therefore blocks it until the monitor is free. */
-    private synchronized boolean isJoined() {
+    private synchronized boolean blocksShutdownThread() {
         final boolean wasWaiting = shutdownThread.getState() == State.WAITING;
         notifyAll();
         // The end of another hook blocks it too, but only for an instant.
