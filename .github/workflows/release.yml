@@ -84,7 +84,7 @@ jobs:
           }
           id=$(central 'upload?publishingType=AUTOMATIC' -F "bundle=@x86_64/gatun-${GITHUB_REF_NAME#v}-central.zip")
           while sleep 10; do
-            status=$(central "status?id=$id")
+            status=$(central "status?id=$id") || continue
             case $(jq -r .deploymentState <<<"$status") in
               PUBLISHING | PUBLISHED) break ;;
               FAILED) echo "$status"; exit 1 ;;
