@@ -1,5 +1,6 @@
 package org.gatun.coordination.server;
 
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * delays others by one query, and holds a bounded number of replies. Thread-safe, and calls nothing while it holds its monitor.
  */
 final class QueryScheduler {
+    private static final int FILTER_BITS = 1 << 20;
+    /** The filter is rebuilt when it has this many more prefixes than are waiting. */
+    private static final int MAX_STALE_PREFIXES = FILTER_BITS / 32;
+
     /** The due queries of one client. */
     static final class ClientQueue {
         /** These come first, because the reply to a ping says that no earlier watch has a change left to report. */
@@ -55,24 +60,16 @@ final class QueryScheduler {
         /** Random, so that no set of prefixes always collides. */
         private static final long MULTIPLIER = new SplittableRandom().nextLong() | 1;
 
-        static Prefix empty(final String text) {
-            return new Prefix(text, 0, 0);
-        }
-
         static Prefix whole(final String text) {
-            Prefix prefix = empty(text);
-            while (!prefix.isWhole()) {
-                prefix = prefix.next();
+            long hash = 0;
+            for (int i = 0; i < text.length(); i++) {
+                hash = extend(hash, text.charAt(i));
             }
-            return prefix;
+            return new Prefix(text, text.length(), hash);
         }
 
-        boolean isWhole() {
-            return length == text.length();
-        }
-
-        Prefix next() {
-            return new Prefix(text, length + 1, Long.rotateLeft((hash + text.charAt(length) + 1) * MULTIPLIER, 29));
+        static long extend(final long hash, final char next) {
+            return Long.rotateLeft((hash + next + 1) * MULTIPLIER, 29);
         }
 
         @Override
@@ -92,6 +89,10 @@ final class QueryScheduler {
     private final SequencedSet<ClientQueue> turns = new LinkedHashSet<>();
     /** By the prefix whose change they wait for. */
     private final Map<Prefix, Set<Query>> waiting = new LinkedHashMap<>();
+    /** A Bloom filter of the prefixes that are or were waiting, which spares most lookups. */
+    private final BitSet filter = new BitSet();
+
+    private int addedToFilter;
 
     /** Returns a query that is neither due nor waiting. It is forgotten when its future completes. */
     @SuppressWarnings("FutureReturnValueIgnored") // The dependent action does not throw.
@@ -137,19 +138,32 @@ final class QueryScheduler {
             query.prefix = Prefix.whole(query.call.request().key());
             waiting.computeIfAbsent(query.prefix, prefix -> new LinkedHashSet<>())
                     .add(query);
+            if (++addedToFilter > waiting.size() + MAX_STALE_PREFIXES) {
+                filter.clear();
+                waiting.keySet().forEach(prefix -> filter.set(bitOf(prefix.hash)));
+                addedToFilter = waiting.size();
+            }
+            filter.set(bitOf(query.prefix.hash));
         }
+    }
+
+    private static int bitOf(final long hash) {
+        return (int) hash & (FILTER_BITS - 1);
     }
 
     /** Makes the queries due that wait for these changes, given the revision before them. */
     synchronized void wake(final List<KeyValue> changes, final long revision) {
         for (final KeyValue change : changes) {
-            Prefix prefix = Prefix.empty(change.key());
-            if (KeySpace.matches("", change.key())) {
-                wake(prefix, revision);
+            final String key = change.key();
+            if (KeySpace.matches("", key)) {
+                wake(new Prefix(key, 0, 0), revision);
             }
-            while (!prefix.isWhole() && !waiting.isEmpty()) {
-                prefix = prefix.next();
-                wake(prefix, revision);
+            long hash = 0;
+            for (int i = 0; i < key.length(); i++) {
+                hash = Prefix.extend(hash, key.charAt(i));
+                if (filter.get(bitOf(hash))) {
+                    wake(new Prefix(key, i + 1, hash), revision);
+                }
             }
         }
     }

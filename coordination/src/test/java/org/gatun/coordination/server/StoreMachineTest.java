@@ -181,6 +181,18 @@ class StoreMachineTest {
     }
 
     @Test
+    void shouldStillWakeAWatchAfterManyOthersHaveComeAndGone() {
+        query(Op.WATCH, "old/", index, "");
+        for (int i = 0; i < 40_000; i++) {
+            query(Op.WATCH, "new/" + i, index, "").cancel(false);
+        }
+
+        put("old/1", Wire.EMPTY);
+
+        assertEquals("old/", machine.queries.poll().call.request().key());
+    }
+
+    @Test
     void shouldNotWakeAWatchOfAllKeysForAReservedKey() {
         query(Op.WATCH, "", index, "");
 
