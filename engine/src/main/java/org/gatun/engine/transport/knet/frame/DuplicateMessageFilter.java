@@ -46,6 +46,11 @@ public final class DuplicateMessageFilter {
         return (seen[wordIndex(number)] & bit(number)) == 0;
     }
 
+    /** Returns the highest extended sequence number. */
+    public long highest() {
+        return highest;
+    }
+
     /** Marks a message as completely received. */
     public void mark(final long number) {
         seen[wordIndex(number)] |= bit(number);

@@ -53,6 +53,9 @@ public final class KnetPeer {
     int loggedLinks = -1;
 
     private int lastTimed;
+    /** The highest extended sequence number that had been received at the last periodic ping. */
+    private long highestAtLastTimed;
+
     private int lastUntimed;
     private boolean dataSinceTimed;
     private boolean dataSinceUntimed;
@@ -94,9 +97,11 @@ public final class KnetPeer {
      */
     void onPing(final int sequence, final int timed) {
         if (timed != 0) {
-            if (sequence == 0 && (lastTimed != 0 || dataSinceTimed)) {
+            final boolean hasRestarted = sequence == 0 && (lastTimed != 0 || dataSinceTimed);
+            if (hasRestarted || (usesLibknet && isBehindWindow(sequence))) {
                 window.restart();
             }
+            highestAtLastTimed = window.highest();
             lastTimed = sequence;
             dataSinceTimed = false;
         } else {
@@ -107,6 +112,16 @@ public final class KnetPeer {
             dataSinceUntimed = false;
             window.advanceTo(sequence);
         }
+    }
+
+    /**
+     * Returns whether the peer's counter has advanced since its last periodic ping, but is still behind a number that had been
+     * received by then. That number is of an earlier process: its message was late, or the pings with 0 were lost.
+     */
+    private boolean isBehindWindow(final int sequence) {
+        final boolean hasAdvanced = (short) (sequence - lastTimed) > 0;
+        final boolean isBehind = (short) (sequence - (int) highestAtLastTimed) < 0;
+        return hasAdvanced && isBehind && window.highest() == highestAtLastTimed;
     }
 
     /** Returns whether at least one link is up. */

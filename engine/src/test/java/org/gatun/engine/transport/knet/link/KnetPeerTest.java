@@ -19,6 +19,20 @@ class KnetPeerTest {
     }
 
     @Test
+    void shouldForgetMessagesOfAnEarlierProcessThatArriveAfterTheFirstPingOfTheNext() {
+        peer.usesLibknet = true;
+        peer.onPing(0, 1);
+        assertEquals(100, accepted(100));
+
+        peer.onPing(3, 1);
+        peer.onPing(3, 1);
+        assertEquals(0, accepted(100), "the pings may only have been overtaken");
+
+        peer.onPing(5, 1);
+        assertEquals(100, accepted(100));
+    }
+
+    @Test
     void shouldDropDuplicatesWhenPingsArriveOnAllLinks() {
         peer.onPing(0, 1);
         peer.onPing(0, 1);
