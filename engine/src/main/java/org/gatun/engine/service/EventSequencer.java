@@ -22,10 +22,10 @@ import org.slf4j.Logger;
  * Neither the ring nor any other process waits for a late one.
  *
  * <pre>
- *  event                   after               waits until the process has read
- *  any message             a quorum event      its quorum events
- *  any other event         a contested message  its cpg events
- *  any                     one that waits      the same
+ *  event            after                waits until the process has read
+ *  any message      a quorum event       its quorum events
+ *  any other event  a contested message  its cpg events
+ *  any              one that waits       the same
  * </pre>
  *
  * A process may never read one of its connections. So each of the first two rules waits for at most token +

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.gatun.natives.crypto.CryptoProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -89,10 +90,11 @@ final class NoiseHandshakeTest {
     @Test
     void shouldInteroperateWhenBouncyCastleIsMissing()
             throws IOException, ReflectiveOperationException, GeneralSecurityException {
-        final URL[] engineOnly = {
-            NoiseHandshake.class.getProtectionDomain().getCodeSource().getLocation()
+        final URL[] gatunOnly = {
+            NoiseHandshake.class.getProtectionDomain().getCodeSource().getLocation(),
+            CryptoProvider.class.getProtectionDomain().getCodeSource().getLocation()
         };
-        try (URLClassLoader loader = new URLClassLoader(engineOnly, null)) {
+        try (URLClassLoader loader = new URLClassLoader(gatunOnly, null)) {
             final Class<?> type = loader.loadClass(NoiseHandshake.class.getName());
             final Object initiator = type.getConstructor(byte[].class, byte[].class, byte[].class)
                     .newInstance(PROLOGUE, key(7), key(1));
