@@ -36,6 +36,7 @@ class OptionCoverageTest {
      * Matches a getopt string: letters and colons, with a letter after at least one colon. That excludes ordinary
      * message text.
      */
+    private static final String HIDE_KEY = "mount -t tmpfs tmpfs /etc/corosync && exec \"$0\" \"$1\"";
     private static final Pattern GETOPT =
             Pattern.compile("(?<=\0)(?:[A-Za-z]:?)*[A-Za-z]:[A-Za-z](?:[A-Za-z]|:)*(?=\0)");
 
@@ -59,15 +60,16 @@ class OptionCoverageTest {
     }
 
     /**
-     * Returns a tool's long options. Runs the tool in an empty network namespace, because getopt executes an
+     * Returns a tool's long options. Runs the tool without the host's network and key, because getopt executes an
      * unambiguous prefix.
      */
     private static Set<String> longNames(final String tool) {
         final Set<String> names = new TreeSet<>();
         for (char letter = 'a'; letter <= 'z'; letter++) {
             for (final String argument : List.of("--" + letter, "--" + letter + "=")) {
-                final Matcher name = LONG_NAME.matcher(CommandRunner.run("unshare", "-n", program(tool), argument)
-                        .output());
+                final String output = CommandRunner.run("unshare", "-nm", "sh", "-c", HIDE_KEY, program(tool), argument)
+                        .output();
+                final Matcher name = LONG_NAME.matcher(output);
                 while (name.find()) {
                     if (name.group(1).length() > 1) {
                         names.add("--" + name.group(1));
