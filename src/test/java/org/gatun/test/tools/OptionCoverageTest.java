@@ -37,6 +37,7 @@ class OptionCoverageTest {
      * message text.
      */
     private static final String HIDE_KEY = "mount -t tmpfs tmpfs /etc/corosync && exec \"$0\" \"$1\"";
+
     private static final Pattern GETOPT =
             Pattern.compile("(?<=\0)(?:[A-Za-z]:?)*[A-Za-z]:[A-Za-z](?:[A-Za-z]|:)*(?=\0)");
 
