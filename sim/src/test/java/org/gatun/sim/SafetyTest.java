@@ -1,4 +1,5 @@
 package org.gatun.sim;
+import java.util.Set;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -573,6 +574,14 @@ final class SafetyTest {
                                             && cluster.host(1).ring().isPacing())));
         }));
         return pacing;
+    }
+
+    /** A rate limit delays the reload until its node is alone, which then switches to the new key by itself. */
+    @Test
+    void shouldMergeOnceAKeyChangeIsRepeatedOnTheSideThatMissedIt() {
+        assertNull(SafetyScenario.of(SafetyScenario.planOf(1799143881958L))
+                .run(Set.of(11, 12, 13)::contains)
+                .failure());
     }
 
     @Test

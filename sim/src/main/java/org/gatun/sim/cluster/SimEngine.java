@@ -38,6 +38,7 @@ import org.gatun.engine.worker.Agent;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.sim.evs.ConfigurationId;
 import org.gatun.sim.evs.ProcessTrace;
+import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.ring.RingRecorder;
 
 /**
@@ -55,6 +56,8 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
     RingRecorder recorder;
     /** Whether service synchronization has completed in the current ring. */
     boolean synchronised;
+    /** The {@link ClusterPlan.Revision#key} of the file that the engine has read last. */
+    int keyRevision;
 
     private final SimHost host;
     private final ProcessTrace trace;
@@ -89,6 +92,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
 
     /** Returns the text of {@code corosync.conf}. The constructor calls this and all methods of the environment. */
     String configurationText() {
+        keyRevision = host.cluster.revision().key();
         return host.cluster.plan().configuration(host.id, host.cluster.revision());
     }
 

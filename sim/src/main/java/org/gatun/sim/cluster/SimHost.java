@@ -317,6 +317,13 @@ public final class SimHost implements SimWorld.Host {
         return error != null && error.contains("removes every link");
     }
 
+    /** Returns whether a node of another ring has loaded a newer key, so that the two rings cannot merge. */
+    public boolean hasMissedKeyChange() {
+        return cluster.hosts().stream()
+                .anyMatch(other -> other.engine.keyRevision > engine.keyRevision
+                        && !other.ring().ringId().equals(ring().ringId()));
+    }
+
     /** Marks the traces as complete. Call when no fault is active and no message is in flight. */
     void settled() {
         if (engine.transport instanceof final SimKnet knet) {

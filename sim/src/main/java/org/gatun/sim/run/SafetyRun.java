@@ -118,10 +118,7 @@ final class SafetyRun implements SimObserver {
         cluster.run(history.endMs() - cluster.nowMs() + 1);
         history.standIns.addAll(cluster.legacyNodes());
         if (!cluster.revision().equals(revision)) {
-            cluster.await(
-                    "a ring of all nodes",
-                    recoveryDeadlineMs(),
-                    () -> hosts.stream().allMatch(host -> host.isQuorateInRingOf(plan.nodes())));
+            awaitRingAfterReload();
             final boolean wasRefused =
                     faults.stream().anyMatch(fault -> fault.kind().isNetworkFault())
                             && hosts.stream().anyMatch(SimHost::hasRefusedToRemoveLastLink);
@@ -141,6 +138,21 @@ final class SafetyRun implements SimObserver {
         cluster.checkUniformDelivery();
         episodes.add(new SafetyChecker(
                 history.standIns.isEmpty() ? settings : describe(plan.with(ClusterPlan.Engine.C_STAND_IN)), history));
+    }
+
+    /**
+     * Waits for a ring of all nodes. If a key change has reached only one side of a partition, the administrator repeats
+     * the reload on the other side, without which C corosync's sides would not merge either.
+     */
+    private void awaitRingAfterReload() {
+        final long deadlineMs = recoveryDeadlineMs();
+        final BooleanSupplier complete = () -> hosts.stream().allMatch(host -> host.isQuorateInRingOf(plan.nodes()));
+        cluster.await(
+                "a ring of all nodes",
+                deadlineMs,
+                () -> complete.getAsBoolean() || hosts.stream().anyMatch(SimHost::hasMissedKeyChange));
+        hosts.stream().filter(SimHost::hasMissedKeyChange).forEach(host -> host.clients.requestReload());
+        cluster.await("a ring of all nodes", deadlineMs, complete);
     }
 
     /** Makes all nodes write from less than a millisecond before a time, which is a few round trips. */
