@@ -42,7 +42,7 @@
  * -DMERGES replaces the recoveries, and checks when nodes that hold events may pass them on with quorum. The last
  * DOWN nodes are not in the first ring. Any nodes restart, and any nodes form a ring, whose synchronisation may be
  * interrupted. No recovery is aborted. Checked:
- *   latest    a node passes held events to its clients with quorum only in the first quorate ring after theirs, and only if
+ *   latest    a node passes deferred events to its clients with quorum only in the first quorate ring after theirs, and only if
  *             it has delivered every message that any client has got with quorum. A message or ring is excused if
  *             any node that knew it has restarted.
  *   together  no node reports a loss of quorum in a merge if there has been no later quorate ring, and either its group and the

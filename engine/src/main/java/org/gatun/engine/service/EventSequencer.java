@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 /**
  * Orders the events of a client process across its cpg and quorum connections, which it may read at any time.
  *
- * <p>A <em>contested</em> message is one that the other nodes may never get; PROTOCOL, "The last writes of a ring", says when a
+ * <p>A <em>contested</em> message is one that other nodes may have continued without; PROTOCOL, "The last writes of a ring", says when a
  * node delivers such messages. <b>Invariant:</b> a process reads those after a report that quorum is lost, and before the report that it is back.
  * If the node merges without losing its quorum, only the processes that get such a message are sent that first report.
  * Neither the ring nor any other process waits for a late one.

@@ -213,10 +213,10 @@ public final class CommitPhase {
             }
             case RECOVERY -> {
                 // A duplicate from the first rotation does not show that the second is complete.
-                final boolean endsSecondRotation =
+                final boolean mayEndSecondRotation =
                         ring.hasCMember() || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq);
                 final boolean mustOriginateToken = ring.isRep() && !originatedOrfToken;
-                if (mustOriginateToken && ring.isMyRing(incoming.ringRep, incoming.ringSeq) && endsSecondRotation) {
+                if (mustOriginateToken && ring.isMyRing(incoming.ringRep, incoming.ringSeq) && mayEndSecondRotation) {
                     originatedOrfToken = true;
                     tokenSource.originate(nowNs);
                 }

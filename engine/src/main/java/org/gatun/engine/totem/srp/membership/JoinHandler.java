@@ -122,8 +122,8 @@ public final class JoinHandler {
         }
         final boolean isFromMember =
                 ring.members().contains(join.systemFrom) && ring.newMembers().contains(join.systemFrom);
-        final boolean isCurrent = Long.compareUnsigned(join.ringSeq, ring.oldRing.seq()) >= 0;
-        return isFromMember && isCurrent && linkState.othersHaveMajority();
+        final boolean isNotBeforeOldRing = Long.compareUnsigned(join.ringSeq, ring.oldRing.seq()) >= 0;
+        return isFromMember && isNotBeforeOldRing && linkState.othersHaveMajority();
     }
 
     /**

@@ -262,9 +262,9 @@ final class LinkStatePolicy {
             final boolean unwanted = ring.members().contains(nodeId)
                     ? hasMovedOnForGood(nodeId, nowNs)
                     : (hasWaited || excludedByPeers.contains(nodeId)) && !canJoinNextRing(nodeId);
-            final boolean isForming = ring.state() != RingState.OPERATIONAL;
-            final boolean isTooLate = isForming && isOutOfTime && !graph.isInNextRing(nodeId);
-            if (unwanted || isTooLate || isSeparatedWhileForming(nodeId, nowNs)) {
+            final boolean isChangingMembership = ring.state() != RingState.OPERATIONAL;
+            final boolean isTooLate = isChangingMembership && isOutOfTime && !graph.isInNextRing(nodeId);
+            if (unwanted || isTooLate || isSeparatedDuringChange(nodeId, nowNs)) {
                 excluded.add(nodeId);
             } else if (graph.hasExited(nodeId)) {
                 reportedExits.add(nodeId);
@@ -284,7 +284,7 @@ final class LinkStatePolicy {
         return graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId);
     }
 
-    private boolean isSeparatedWhileForming(final int nodeId, final long nowNs) {
+    private boolean isSeparatedDuringChange(final int nodeId, final long nowNs) {
         return ring.state() != RingState.OPERATIONAL && graph.isSeparated(nodeId, detector.hasTimeoutElapsed(nowNs));
     }
 

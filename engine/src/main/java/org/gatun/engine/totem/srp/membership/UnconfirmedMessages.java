@@ -7,19 +7,21 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
  * Decides whether clients may read, with the quorum of a merged ring, the <em>unconfirmed</em> messages of a ring: those that
- * no quorum is known to have. They take those for completed writes, which is right only if no other node has completed writes that this one lacks.
+ * no quorum is known to have. Clients take them for completed writes, which is right only if no other node has completed writes that this one lacks.
  *
  * <p>The <em>survivors</em> are the transitional members of that ring. Their messages are <em>contested</em> if:
  *
  * <ol>
  *   <li>a newcomer knows of a later quorate ring. Quorums intersect, so a quorate ring has a member of each;
  *   <li>the members that have departed and have not restarted are a quorum, which may have delivered more; or
- *   <li>a newcomer may have other unconfirmed messages of the same ring. The node that has left that ring first yields.
+ *   <li>this node has installed another ring since theirs, and a newcomer that is no survivor comes directly from their
+ *       ring, or has unconfirmed messages of it too.
  * </ol>
  *
  * A member that has restarted counts as crashed: what it knew is lost.
  *
- * <p>If no rule applies, the messages are <em>carried</em>. PROTOCOL, "The last writes of a ring", has the state table.
+ * <p>If no rule applies, they stay unconfirmed, and are <em>carried</em> only if the node keeps its quorum.
+ * PROTOCOL, "The last writes of a ring", has the state table.
  * The model is {@code src/test/spin/uniform.pml} with {@code -DMERGES}. Confined to the ring thread.
  */
 final class UnconfirmedMessages {

@@ -280,10 +280,10 @@ public final class ReceiveWindow {
 
     /** Returns whether the next message in order is here, but not known to be held by a quorum. */
     public boolean awaitsQuorum() {
-        return ring.state() == RingState.OPERATIONAL && isUnconfirmed(regular.get(highDelivered + 1));
+        return ring.state() == RingState.OPERATIONAL && lacksQuorum(regular.get(highDelivered + 1));
     }
 
-    private boolean isUnconfirmed(final Frame frame) {
+    private boolean lacksQuorum(final Frame frame) {
         return frame != null
                 && McastMessage.isUniform(frame)
                 && !acknowledgements.isHeldByQuorum(McastMessage.seq(frame), McastMessage.systemFrom(frame));
@@ -331,7 +331,7 @@ public final class ReceiveWindow {
                 continue;
             }
             check(McastMessage.seq(frame) == seq, "messages are delivered in sequence");
-            if ((McastMessage.isSafe(frame) && SequenceNumbers.less(heldAfter, seq)) || isUnconfirmed(frame)) {
+            if ((McastMessage.isSafe(frame) && SequenceNumbers.less(heldAfter, seq)) || lacksQuorum(frame)) {
                 return;
             }
             highDelivered = seq;
@@ -419,7 +419,7 @@ public final class ReceiveWindow {
             final Frame frame = regular.get(seq);
             hasUnconfirmed = seq - oldRing.aru() > 0
                     ? frame != null && McastMessage.isUniform(frame) && isKept(frame, senders)
-                    : isUnconfirmed(frame);
+                    : lacksQuorum(frame);
         }
         return hasUnconfirmed;
     }

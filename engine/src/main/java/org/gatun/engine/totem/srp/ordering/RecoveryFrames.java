@@ -35,7 +35,7 @@ final class RecoveryFrames {
      * For header-only entries, the old sequence number of the encapsulated message, indexed by new sequence number
      * modulo the window size.
      */
-    private final int[] carried = new int[SortQueue.SIZE];
+    private final int[] oldSeqs = new int[SortQueue.SIZE];
 
     private final boolean[] isHeader = new boolean[SortQueue.SIZE];
     /**
@@ -161,7 +161,7 @@ final class RecoveryFrames {
         if (kept == null || !isHeader[seq & MASK]) {
             return kept;
         }
-        final Frame frame = copyWithHeaderSpace(old.get(carried[seq & MASK]));
+        final Frame frame = copyWithHeaderSpace(old.get(oldSeqs[seq & MASK]));
         if (frame != null) {
             kept.copyTo(frame, 0, McastMessage.LENGTH);
         }
@@ -218,7 +218,7 @@ final class RecoveryFrames {
         frame.copyTo(header, 0, McastMessage.LENGTH);
         recovery.put(seq, header);
         isHeader[seq & MASK] = true;
-        carried[seq & MASK] = oldSeq;
+        oldSeqs[seq & MASK] = oldSeq;
     }
 
     /** Points {@link #inner} at a frame's content, and returns whether that is a message in the old ring's window. */

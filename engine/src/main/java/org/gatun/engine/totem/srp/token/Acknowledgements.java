@@ -71,10 +71,10 @@ final class Acknowledgements {
 
     /** Records an acknowledgement, and returns whether it was valid. */
     boolean onAcknowledgement(final Frame frame) {
-        final boolean isFromOtherMember = ring.isMyFrame(frame, LENGTH)
+        final boolean isValidPeerFrame = ring.isMyFrame(frame, LENGTH)
                 && frame.nodeId() != ring.myId
                 && ring.members().contains(frame.nodeId());
-        final boolean isValid = isFromOtherMember
+        final boolean isValid = isValidPeerFrame
                 && receiveWindow.isNear(frame.getInt(ARU))
                 && receiveWindow.isNear(frame.getInt(DELIVERED));
         if (isValid) {

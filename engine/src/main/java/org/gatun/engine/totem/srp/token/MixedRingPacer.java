@@ -30,8 +30,8 @@ final class MixedRingPacer {
         final TotemParameters p = ring.parameters();
         final int unpaced = p.failRecvConst() / 2;
         final boolean isInPacedVisits = aru.visits() > unpaced && aru.visits() <= p.failRecvConst();
-        final boolean isMixedRing = ring.state() == RingState.OPERATIONAL && ring.hasCMember();
-        if (!isInPacedVisits || token.aruAddr == ring.myId || !isMixedRing) {
+        final boolean isOperationalMixedRing = ring.state() == RingState.OPERATIONAL && ring.hasCMember();
+        if (!isInPacedVisits || token.aruAddr == ring.myId || !isOperationalMixedRing) {
             return 0;
         }
         final long dueMs = (long) p.token() * (aru.visits() - unpaced) / (p.failRecvConst() - unpaced);

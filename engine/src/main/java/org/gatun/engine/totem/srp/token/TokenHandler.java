@@ -321,9 +321,9 @@ public final class TokenHandler implements OrfTokenSource {
             return true;
         }
         final boolean needsNumbers = sender.isBusy() || reservations.hasRefused();
-        final boolean awaitsRepair = receiveWindow.isDeliveryBlocked() || token.entries > 0 || aru.isStalled();
+        final boolean hasPendingMessages = receiveWindow.isDeliveryBlocked() || token.entries > 0 || aru.isStalled();
         final boolean checksRotation = ring.timers.isArmed(RingTimers.ROTATION_CHECK) && !isRotationChecked();
-        return needsNumbers || awaitsRepair || checksRotation;
+        return needsNumbers || hasPendingMessages || checksRotation;
     }
 
     /**
@@ -360,8 +360,8 @@ public final class TokenHandler implements OrfTokenSource {
      * that lacks a message may get it within the next few visits. If it does not, the token may slow down.
      */
     private boolean isRepairing(final int retransmitted) {
-        final boolean hasRetransmitted = retransmitted > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT);
-        return isAruAdvancing() && (hasRetransmitted || receiveWindow.isDeliveryBlocked());
+        final boolean hasFastRetransmitted = retransmitted > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT);
+        return isAruAdvancing() && (hasFastRetransmitted || receiveWindow.isDeliveryBlocked());
     }
 
     private boolean endsRecovery(final boolean holds, final long nowNs) {
@@ -435,8 +435,8 @@ public final class TokenHandler implements OrfTokenSource {
         }
         // Members that expect the token to be parked run no timer, so only a request makes them retransmit it. The
         // retransmission below changes the stored token's rotations.
-        final boolean mayPark = ring.isRep() && reservations.isActive();
-        final boolean membersExpectParking = mayPark && lastToken.decodeInto(token) && token.rotations == 0;
+        final boolean isRepWithReservations = ring.isRep() && reservations.isActive();
+        final boolean membersExpectParking = isRepWithReservations && lastToken.decodeInto(token) && token.rotations == 0;
         // A stalled ring must keep its holds, or a member would use up its fail_recv_const visits too soon.
         final boolean awaitsDelivery =
                 (receiveWindow.isDeliveryBlocked() || receiveWindow.awaitsQuorum()) && isAruAdvancing();
