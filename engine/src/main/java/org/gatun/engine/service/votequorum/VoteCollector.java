@@ -2,10 +2,11 @@ package org.gatun.engine.service.votequorum;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.gatun.engine.config.model.NodeIds;
 
@@ -37,15 +38,17 @@ final class VoteCollector {
 
     private final List<NodeInfo> collected = new ArrayList<>();
     private final Set<Integer> awaited = new HashSet<>();
-    /** The members in the order in which a C ring receives their votes. */
-    private final List<Integer> order = new ArrayList<>();
+    /** Each member's position in the order in which a C ring receives their votes. */
+    private final Map<Integer, Integer> ranks = new HashMap<>();
 
     /** Starts to collect for a new ring. */
     void begin(final int[] members) {
-        order.clear();
-        Arrays.stream(members).boxed().sorted(Integer::compareUnsigned).forEach(order::add);
-        Collections.rotate(order, PRECEDING_BARRIERS);
-        awaited.addAll(order);
+        ranks.clear();
+        Arrays.stream(members)
+                .boxed()
+                .sorted(Integer::compareUnsigned)
+                .forEachOrdered(nodeId -> ranks.put(nodeId, (ranks.size() + PRECEDING_BARRIERS) % members.length));
+        awaited.addAll(ranks.keySet());
     }
 
     boolean isCollecting() {
@@ -62,7 +65,7 @@ final class VoteCollector {
     /** Ends the collection, and returns the messages in the order in which a C ring delivers them. */
     List<NodeInfo> take() {
         final List<NodeInfo> sorted = collected.stream()
-                .sorted(Comparator.comparingInt(info -> order.indexOf(info.sender())))
+                .sorted(Comparator.comparingInt(info -> ranks.getOrDefault(info.sender(), -1)))
                 .toList();
         collected.clear();
         awaited.clear();
