@@ -59,7 +59,7 @@ final class DaemonLogControl implements LogControl {
         this.directory = directory.toAbsolutePath();
         this.background = background;
         this.finalFlush = finalFlush;
-        files = new CoalescingTask<>(background, this::dump, false);
+        files = new CoalescingTask<>(background, this::dump, /* whenFailed= */ false);
         reopening = new CoalescingTask<>(
                 background, () -> logging.reopen() ? CsError.OK : CsError.LIBRARY, CsError.LIBRARY);
         state.complete();

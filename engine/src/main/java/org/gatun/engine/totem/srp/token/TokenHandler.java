@@ -436,7 +436,8 @@ public final class TokenHandler implements OrfTokenSource {
         // Members that expect the token to be parked run no timer, so only a request makes them retransmit it. The
         // retransmission below changes the stored token's rotations.
         final boolean isRepWithReservations = ring.isRep() && reservations.isActive();
-        final boolean membersExpectParking = isRepWithReservations && lastToken.decodeInto(token) && token.rotations == 0;
+        final boolean membersExpectParking =
+                isRepWithReservations && lastToken.decodeInto(token) && token.rotations == 0;
         // A stalled ring must keep its holds, or a member would use up its fail_recv_const visits too soon.
         final boolean awaitsDelivery =
                 (receiveWindow.isDeliveryBlocked() || receiveWindow.awaitsQuorum()) && isAruAdvancing();
