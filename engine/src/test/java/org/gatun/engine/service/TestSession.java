@@ -10,7 +10,7 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.server.ClientSession;
 
 /** A fake client session that records the responses and events sent to it. */
-public final class TestSession implements ClientSession {
+public class TestSession implements ClientSession {
     private final int uid;
     private final int gid;
     private final int pid;
