@@ -399,7 +399,10 @@ final class SafetyTest {
         assertEquals(rotations, (reportedMs - history.startMs() - 3000) / 40.0, 0.5, history::toString);
     }
 
-    /** The socket of node 1 is full when libknet's pings announce the restart, and the new sequence numbers are lower. */
+    /**
+     * The socket of node 1 is full when libknet's pings announce the restart, and the new sequence numbers are lower.
+     * The ring must form before the next periodic ping, which would reveal the restart too.
+     */
     @Test
     void shouldAcceptTheFramesOfACNodeThatRestartedDuringAPause() {
         final ClusterPlan plan = new ClusterPlan(1, 2);
@@ -413,7 +416,7 @@ final class SafetyTest {
                         Fault.ofPaths(FaultKind.CUT, List.of(new Fault.Path(2, 1)), 0, 0)
                                 .during(21_000, 29_999),
                         Fault.ofNode(FaultKind.KILL, 2, 0).during(22_000, 23_000))));
-        assertEquals(2, history.quorumAt(1, history.endMs() + 3000).members().size(), history::toString);
+        assertEquals(2, history.quorumAt(1, history.endMs() + 200).members().size(), history::toString);
     }
 
     /** The link passes pings, and so stays in use, like one that the successor has just removed from its configuration. */
