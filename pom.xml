@@ -203,6 +203,19 @@
   </build>
   <profiles>
     <profile>
+      <!-- Eclipse and VS Code would compile tests as part of their module, which does not read what they use. -->
+      <id>m2e</id>
+      <activation><property><name>m2e.version</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration><excludes><exclude>module-info.java</exclude></excludes></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- The tests that need root or C programs. -->
       <id>interop</id>
       <properties><tests.tags>interop &amp; !full</tests.tags><tests.tier>interop</tests.tier><tests.vm/></properties>
