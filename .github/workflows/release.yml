@@ -4,6 +4,7 @@ name: release
 on:
   push:
     tags: ['v[0-9]*']
+  workflow_dispatch: # A rehearsal, which builds and signs but publishes nothing.
 
 permissions:
   contents: read
@@ -22,6 +23,11 @@ jobs:
       image: debian:12
       options: --init --shm-size=1g
     steps:
+      - name: Check the credentials for Maven Central
+        env:
+          ARE_SET: ${{ secrets.CENTRAL_USERNAME != '' && secrets.CENTRAL_PASSWORD != '' }}
+        run: |
+          [ "$ARE_SET" = true ] || { echo 'Set the secrets CENTRAL_USERNAME and CENTRAL_PASSWORD.'; exit 1; }
       - run: >-
           apt-get -qq update && apt-get -qq -y --no-install-recommends install
           asciidoctor binutils ca-certificates git gpg gpg-agent libssl3 maven rpm xz-utils
@@ -52,6 +58,7 @@ jobs:
   # Maven Central cannot take a version back, so the GitHub release stays a draft until that upload has been accepted.
   publish:
     needs: build
+    if: github.event_name == 'push'
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:
