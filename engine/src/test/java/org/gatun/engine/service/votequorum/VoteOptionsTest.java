@@ -289,6 +289,17 @@ final class VoteOptionsTest {
                 .expect("no 5 5 2 3", 2, 3);
     }
 
+    /**
+     * The mirror image of the previous history is a known limit: node 3 keeps its quorum beside a
+     * possible majority. C corosync 3.1.7 does the same.
+     */
+    @Test
+    void shouldGiveAMinorityTheQuorumThatCorosyncGivesItForTheHighestId() {
+        final Map<String, ConfigValue> options =
+                Map.of("wait_for_all", on(), "auto_tie_breaker", on(), "auto_tie_breaker_node", text("highest"));
+        startCluster(5, options).ring(1, 2, 3).ring(4, 5).ring(3, 4).expect("yes 5 5 2 3", 3);
+    }
+
     @Test
     void shouldStopWaitingOnAllNodesWhenCancelled() {
         final InMemoryQuorumCluster ring = InMemoryQuorumCluster.of(3, Map.of("wait_for_all", on()))
