@@ -258,7 +258,7 @@ public final class SafetyChecker {
     /**
      * After the last restart, all nodes form one ring within the settling time. So do the nodes on each side of a lasting
      * partition. No handshake can complete on a starved thread. By C corosync's rules, two nodes whose delayed joins fail
-     * each other can repeat that at every consensus timeout.
+     * each other can repeat that at every consensus timeout, and each of many restarted nodes can cost one such timeout.
      */
     private void checkJoin() {
         final boolean starved = faults.stream()
@@ -276,10 +276,10 @@ public final class SafetyChecker {
             return;
         }
         exercised.add(Invariant.BOUNDED_JOIN);
-        if (history.joinMs() > cluster.settlingMs()) {
-            violate(
-                    Invariant.BOUNDED_JOIN,
-                    "no ring of all connected nodes " + cluster.settlingMs() + " ms after the last restart");
+        final long restarts = nodes.size() - alive.size();
+        final long boundMs = Math.max(cluster.settlingMs(), cluster.allGatun() ? 0 : restarts * cluster.consensusMs());
+        if (history.joinMs() > boundMs) {
+            violate(Invariant.BOUNDED_JOIN, "no ring of all connected nodes " + boundMs + " ms after the last restart");
         }
     }
 

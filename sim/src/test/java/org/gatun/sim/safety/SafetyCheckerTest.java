@@ -286,6 +286,18 @@ final class SafetyCheckerTest {
     }
 
     @Test
+    void shouldAllowAConsensusTimeoutForEachOfManyRestartsOnlyWithACMember() {
+        final IntFunction<Episode> joinAfter = joinMs -> {
+            final Episode episode = new Episode(FaultKind.CRASH, 1000, List.of(), 1).votes(1, 1, 1, 1);
+            IntStream.rangeClosed(2, 4).forEach(node -> episode.fault(FaultKind.CRASH, 0, 1000, List.of(), node));
+            return episode.quorateRing(1000 + joinMs, 1, 2, 3, 4);
+        };
+        joinAfter.apply(4 * CONSENSUS_MS).withCNode().holds();
+        joinAfter.apply(4 * CONSENSUS_MS + 1).withCNode().violates(Invariant.BOUNDED_JOIN);
+        joinAfter.apply(2 * EXCLUSION_MS + 1).violates(Invariant.BOUNDED_JOIN);
+    }
+
+    @Test
     void shouldBoundJoinWithACMemberOnlyIfAQueueHoldsAMulticast() {
         final Episode late =
                 rejoin(FaultKind.PORT_BYTE_RATE, 2 * EXCLUSION_MS + 1).withCNode();
