@@ -587,6 +587,12 @@ final class SafetyTest {
                 .failure());
     }
 
+    /** With a token timeout of 1650 ms, the link to a C node returns 1774 ms after an outage of 1257 ms. */
+    @Test
+    void shouldNotExpectLibknetsLinksSoonerThanTheyReturn() {
+        assertNull(SafetyScenario.of(SafetyScenario.planOf(1799149560094L)).run().failure());
+    }
+
     @Test
     void shouldRepeatRunOfSeed() {
         final ClusterPlan plan = threeNodes(2, 2, ENCRYPTED, NOT_BUSY);

@@ -22,6 +22,10 @@ import org.gatun.sim.safety.SafetyHistory.View;
  * nothing of the engine's internal state. All times are milliseconds. Not thread-safe.
  */
 public final class SafetyChecker {
+    /** The pings that must be answered before a link is up, with the default {@code knet_pong_count}. */
+    private static final int PINGS_UNTIL_UP = 3;
+
+    private static final int LIBKNET_TICK_MS = 200;
     public static final int FAILOVER_MS = 100;
     /**
      * Allowance in milliseconds for a few join timeouts, the rotations that form and synchronize a ring, and clock
@@ -62,6 +66,15 @@ public final class SafetyChecker {
         /** Returns the time after which C corosync excludes a silent node. */
         public int exclusionMs() {
             return tokenMs + consensusMs;
+        }
+
+        /**
+         * Returns the longest outage after which a commit token can pass libknet's links before the first consensus timeout
+         * expires. libknet rounds each ping interval up to its tick, which matters with a short token timeout.
+         */
+        int longestLibknetOutageMs() {
+            final int intervalMs = Math.ceilDiv(linkUpMs / PINGS_UNTIL_UP, LIBKNET_TICK_MS) * LIBKNET_TICK_MS;
+            return exclusionMs() - holdMs - PINGS_UNTIL_UP * intervalMs - retransmitMs;
         }
 
         /** Returns the time after which a total fault or a restart must cause no more view changes. */
@@ -363,10 +376,11 @@ public final class SafetyChecker {
     private void checkShortOutage() {
         for (final Fault fault : faults) {
             final long endMs = fault.endMs() - history.startMs();
+            final boolean doLinksReturnInTime = cluster.allGatun() || endMs <= cluster.longestLibknetOutageMs();
             final boolean tolerated = fault.kind().stopsEngine()
                     ? faults.size() > 1 && !fault.kind().leavesRing() && endMs > cluster.settlingMs()
                     : fault.paths().isEmpty()
-                            || isShortOutage(fault)
+                            || (isShortOutage(fault) && doLinksReturnInTime)
                             || (faults.size() == 1 && fault.kind().isTotal() && fault.link() != Fault.ALL_LINKS);
             if (!tolerated) {
                 return;
