@@ -590,7 +590,8 @@ final class SafetyTest {
     /** With a token timeout of 1650 ms, the link to a C node returns 1774 ms after an outage of 1257 ms. */
     @Test
     void shouldNotExpectLibknetsLinksSoonerThanTheyReturn() {
-        assertNull(SafetyScenario.of(SafetyScenario.planOf(1799149560094L)).run().failure());
+        assertNull(
+                SafetyScenario.of(SafetyScenario.planOf(1799149560094L)).run().failure());
     }
 
     @Test

@@ -42,6 +42,12 @@ enum PacemakerScenario {
             .add(HostFault.CUT, 3, 0, 3)
             .add(HostFault.PAUSE, 3, 0.2, 3)
             .add(HostFault.CLIENT_PAUSE, 3, 0.2, 6)),
+    /** A paused host is excluded, and resumes although it should have been fenced. */
+    RETURN_AFTER_PAUSE(new Script("GGGGG", KNET_IPV4)
+            .down(1)
+            .healthy(3, 4, 5)
+            .add(HostFault.PAUSE, 2, 0.12, 4)
+            .add(HostFault.CLIENT_PAUSE, 2, 0.12, 4.4)),
     /** A member of a bare quorum gets the token, but no messages. */
     LOSS_IN_BARE_QUORUM(
             new Script("GGGG", UDPU_IPV4).down(4).healthy(1, 2).add(HostFault.MTU_BLACK_HOLE, 3, 0, 3, IN, 600)),
