@@ -289,8 +289,8 @@ public final class SafetyChecker {
             return;
         }
         exercised.add(Invariant.BOUNDED_JOIN);
-        final long restarts = nodes.size() - alive.size();
-        final long boundMs = Math.max(cluster.settlingMs(), cluster.allGatun() ? 0 : restarts * cluster.consensusMs());
+        final int restarts = nodes.size() - alive.size();
+        final int boundMs = Math.max(cluster.settlingMs(), cluster.allGatun() ? 0 : restarts * cluster.consensusMs());
         if (history.joinMs() > boundMs) {
             violate(Invariant.BOUNDED_JOIN, "no ring of all connected nodes " + boundMs + " ms after the last restart");
         }
