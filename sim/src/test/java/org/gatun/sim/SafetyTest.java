@@ -405,18 +405,21 @@ final class SafetyTest {
      */
     @Test
     void shouldAcceptTheFramesOfACNodeThatRestartedDuringAPause() {
-        final ClusterPlan plan = new ClusterPlan(1, 2);
-        plan.engines = List.of(ClusterPlan.Engine.GATUN, ClusterPlan.Engine.C_STAND_IN);
-        plan.links = 1;
-        plan.tokenMs = 1000;
-        final SafetyHistory history = checkedHistory(play(
-                plan,
-                List.of(
-                        Fault.ofNode(FaultKind.PAUSE, 1, 0).during(20_000, 30_000),
-                        Fault.ofPaths(FaultKind.CUT, List.of(new Fault.Path(2, 1)), 0, 0)
-                                .during(21_000, 29_999),
-                        Fault.ofNode(FaultKind.KILL, 2, 0).during(22_000, 23_000))));
-        assertEquals(2, history.quorumAt(1, history.endMs() + 200).members().size(), history::toString);
+        // The seeds vary the phase of the pings.
+        for (long seed = 1; seed <= 5; seed++) {
+            final ClusterPlan plan = new ClusterPlan(seed, 2);
+            plan.engines = List.of(ClusterPlan.Engine.GATUN, ClusterPlan.Engine.C_STAND_IN);
+            plan.links = 1;
+            plan.tokenMs = 1000;
+            final SafetyHistory history = checkedHistory(play(
+                    plan,
+                    List.of(
+                            Fault.ofNode(FaultKind.PAUSE, 1, 0).during(20_000, 30_000),
+                            Fault.ofPaths(FaultKind.CUT, List.of(new Fault.Path(2, 1)), 0, 0)
+                                    .during(21_000, 29_999),
+                            Fault.ofNode(FaultKind.KILL, 2, 0).during(22_000, 23_000))));
+            assertEquals(2, history.quorumAt(1, history.endMs() + 200).members().size(), history::toString);
+        }
     }
 
     /** The link passes pings, and so stays in use, like one that the successor has just removed from its configuration. */
