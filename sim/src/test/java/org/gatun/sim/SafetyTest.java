@@ -418,7 +418,9 @@ final class SafetyTest {
                             Fault.ofPaths(FaultKind.CUT, List.of(new Fault.Path(2, 1)), 0, 0)
                                     .during(21_000, 29_999),
                             Fault.ofNode(FaultKind.KILL, 2, 0).during(22_000, 23_000))));
-            assertEquals(2, history.quorumAt(1, history.endMs() + 200).members().size(), history::toString);
+            final SafetyHistory.Quorum last = history.quorums.getLast();
+            assertEquals(2, last.members().size(), history::toString);
+            assertTrue(last.timeMs() < history.endMs() + 200, history::toString);
         }
     }
 
