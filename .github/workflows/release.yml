@@ -91,10 +91,11 @@ jobs:
           }
           id=$(central 'upload?publishingType=AUTOMATIC' -F "bundle=@x86_64/gatun-${GITHUB_REF_NAME#v}-central.zip")
           while sleep 10; do
-            status=$(central "status?id=$id") || continue
-            case $(jq -r .deploymentState <<<"$status") in
+            # curl retries only transient errors, such as 503.
+            central "status?id=$id" --retry 8 --retry-connrefused -o status.json || { cat status.json; exit 1; }
+            case $(jq -r .deploymentState status.json) in
               PUBLISHING | PUBLISHED) break ;;
-              FAILED) echo "$status"; exit 1 ;;
+              FAILED) cat status.json; exit 1 ;;
             esac
           done
       - run: gh release edit "$GITHUB_REF_NAME" --draft=false
