@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.gatun.Gatun;
@@ -65,6 +66,7 @@ final class StoreWorkload {
     private final Gatun gatun;
     private final Store store;
     private final AtomicLong ids = new AtomicLong();
+    private final AtomicBoolean isListenerBlocked = new AtomicBoolean();
     private final List<Thread> threads = new ArrayList<>();
     private final Map<String, LockGrant> grants = new ConcurrentHashMap<>();
     /** The revision of each key that this process has last read. */
@@ -125,8 +127,7 @@ final class StoreWorkload {
             case "awaitLoss" -> "" + await(() -> grants.values().stream().noneMatch(LockGrant::isHeld));
             case "isLeader" -> "" + isConfirmed(LEADER, patient);
             case "blockListener" -> {
-                gatun.join(nextId(), (_, _) -> new Semaphore(0).acquireUninterruptibly())
-                        .send("work");
+                blockListener();
                 yield "true";
             }
             case "stopCalls" -> {
@@ -146,6 +147,14 @@ final class StoreWorkload {
             case "log" -> changesAfter(Long.parseLong(words[1]), patient);
             default -> throw new IllegalArgumentException("unknown command: " + command);
         };
+    }
+
+    /** Blocks the thread that calls the listeners, forever. A second join would wait for that thread. */
+    private void blockListener() {
+        if (!isListenerBlocked.getAndSet(true)) {
+            gatun.join(nextId(), (_, _) -> new Semaphore(0).acquireUninterruptibly())
+                    .send("work");
+        }
     }
 
     private static boolean awaitMore(final Semaphore events, final int count) throws InterruptedException {
