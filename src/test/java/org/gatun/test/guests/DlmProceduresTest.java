@@ -44,6 +44,9 @@ class DlmProceduresTest {
     private static final String ENGINE_PID = "systemctl show -P MainPID corosync";
     /** The package manager calls this script before and after it replaces the files. */
     private static final String PACKAGE_HOOK = "/usr/lib/gatun/lib/package-hook";
+    /** Gives the engine's jar another inode, as the package manager does. The package's disk is read-only. */
+    private static final String REPLACE_JAR = "jar=$(echo /usr/lib/gatun/lib/gatun-engine-*.jar)"
+            + " && cp -p $jar /run/engine.jar && mount --bind /run/engine.jar $jar";
     /** The addresses of the nodes, without the last digit, which is the node id. */
     private static final String OLD_PREFIX = "10.77.0.1";
 
@@ -101,7 +104,7 @@ class DlmProceduresTest {
         step(2, () -> {
             node2.assertFails(PACKAGE_HOOK + " before-upgrade", "lockspace");
             cluster.awaitGrants();
-            restart(node2, PACKAGE_HOOK + " upgraded");
+            restart(node2, REPLACE_JAR + " && " + PACKAGE_HOOK + " upgraded");
         });
     }
 
