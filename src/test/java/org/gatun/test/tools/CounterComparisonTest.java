@@ -37,10 +37,13 @@ class CounterComparisonTest {
     /** Matches the keys that depend on the scheduler, or may be below their unit. */
     private static final String CHANCE = "stats\\.schedmiss\\..*|stats\\.srp\\.(avg_.*|time_since_.*|mcast_retx)"
             + "|stats\\.ipcs\\.(global\\.active|.*\\.(queue.*|flow_control.*|send_retries|overload))";
-    /** Matches the counters that depend on the order in which the nodes started, of which only growth is compared. */
+    /**
+     * Matches the counters that depend on the order in which the nodes and links came up, of which only growth is
+     * compared. The standby link carries data if it is up first, and Gatun's probes while a ring forms.
+     */
     private static final String FORMATION =
             "stats\\.srp\\.(.*_[rt]x|.*_lost|consensus_timeouts|rx_msg_dropped)|runtime\\.services\\.votequorum\\..*"
-                    + "|stats\\.knet\\..*_retries";
+                    + "|stats\\.knet\\.(.*_retries|.*link1\\.[rt]x_data_(bytes|packets))";
     /** Matches the counters of token holds and of the frames that they cause, which a busy ring may have or not. */
     private static final String HOLDS = "stats\\.srp\\.(memb_merge_detect|token_hold_cancel)_.x";
     /** Matches the measurements, which may rise or fall. */
