@@ -2,6 +2,9 @@ package org.gatun.test.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +48,7 @@ final class EmbeddedStoreCampaign extends StoreCampaign {
         retire(victim);
         ProcessHandle.of(process.pid()).orElseThrow().destroy();
         process.awaitExit();
+        saveOutput(process);
         // With a lease, the locks would pass on only after seconds.
         assertEquals("0", others(List.of()).getFirst().program().execute("locksOf " + victim.node()));
         replaceProcess(victim);
@@ -123,8 +127,18 @@ final class EmbeddedStoreCampaign extends StoreCampaign {
             @Override
             public void kill() {
                 process.close();
+                saveOutput(process);
             }
         };
+    }
+
+    /** Keeps the log of a process's engine and server beside its node's configuration. */
+    private static void saveOutput(final JavaProgram process) {
+        try {
+            Files.write(process.engine().configuration().resolveSibling("log-" + process.pid()), process.reports());
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
