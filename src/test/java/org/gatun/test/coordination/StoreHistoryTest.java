@@ -24,7 +24,9 @@ class StoreHistoryTest {
         }
     }
 
+    /** Asserts a time: after a pause of 2 s, a holder has as little as 1.4 s to rejoin the ring and renew its lease. */
     @Test
+    @Tag("latency")
     void shouldBeLinearizableAndExclusiveWithEmbeddedEnginesAndShortTimeouts() throws Exception {
         try (Cluster cluster = new Cluster(new EngineMix("GGG"), ClusterSettings.DEFAULT, 38)) {
             final EmbeddedStoreCampaign campaign = new EmbeddedStoreCampaign(cluster);
