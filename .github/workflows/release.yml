@@ -91,8 +91,8 @@ jobs:
           }
           id=$(central 'upload?publishingType=AUTOMATIC' -F "bundle=@x86_64/gatun-${GITHUB_REF_NAME#v}-central.zip")
           while sleep 10; do
-            # curl retries only transient errors, such as 503.
-            central "status?id=$id" --retry 8 --retry-connrefused -o status.json || { cat status.json; exit 1; }
+            # curl retries transient HTTP errors, such as 503, and exits with 22 on the others. A lost connection is tried again.
+            central "status?id=$id" --retry 8 -o status.json || { [ $? = 22 ] || continue; cat status.json; exit 1; }
             case $(jq -r .deploymentState status.json) in
               PUBLISHING | PUBLISHED) break ;;
               FAILED) cat status.json; exit 1 ;;
