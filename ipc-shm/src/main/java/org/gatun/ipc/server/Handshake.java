@@ -29,6 +29,7 @@ final class Handshake {
     private final int socket;
     private final long pollData;
     private final MemorySegment request = MemorySegment.ofArray(new byte[HandshakeMessages.REQUEST_LENGTH]);
+    private final Runnable readStep = this::read;
     private int received;
     private PeerCredentials peer;
 
@@ -38,24 +39,20 @@ final class Handshake {
         server = service.server;
         uid = PeerCredentials.of(socket).uid();
         deadlineNs = nowNs + TIMEOUT_NS;
-        pollData = server.polls.allocateSlot(this::ready);
+        pollData = server.polls.allocateSlot((events, readyNs) -> service.server.deferSetup(readStep));
     }
 
     /** Registers the socket with epoll. Reads immediately, because the request has usually arrived already. */
-    void start(final long nowNs) {
+    void start() {
         server.handshakes.add(this);
         if (server.polls.add(socket, LinuxAbi.EPOLLIN, pollData) == 0) {
-            ready(LinuxAbi.EPOLLIN, nowNs);
+            read();
         } else {
             close();
         }
     }
 
-    private void ready(final int events, final long nowNs) {
-        if (server.budget.isSpent()) {
-            // The socket is level-triggered, so it is reported again in the next duty cycle.
-            return;
-        }
+    private void read() {
         final int count =
                 server.receiver.receive(socket, server.handshakeBuffer, HandshakeMessages.REQUEST_LENGTH - received);
         if (count == -LinuxAbi.EAGAIN || count == -LinuxAbi.EINTR) {
@@ -132,6 +129,7 @@ final class Handshake {
     }
 
     private void unregister() {
+        server.cancelSetup(readStep);
         server.polls.freeSlot(pollData);
         server.handshakes.remove(this);
     }

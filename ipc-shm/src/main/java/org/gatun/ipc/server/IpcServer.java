@@ -5,8 +5,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.concurrent.Executor;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.IpcEndpoint;
@@ -69,6 +71,12 @@ public final class IpcServer implements AutoCloseable {
     private final List<IpcService> services = new ArrayList<>();
     private final List<IpcService> paused = new ArrayList<>();
     private final ArrayDeque<IpcConnection> toRefresh = new ArrayDeque<>();
+    /**
+     * The next step of each listening socket and handshake that is ready, longest waiting first. The order of epoll's
+     * events cannot replace this queue, because a socket that stays ready keeps its place at the front.
+     */
+    private final SequencedSet<Runnable> setupSteps = new LinkedHashSet<>();
+
     private InProcessEndpoint inProcess;
     private long nextSlowTickNs;
     private long resumeNs;
@@ -173,8 +181,8 @@ public final class IpcServer implements AutoCloseable {
     }
 
     /**
-     * Runs deferred work: remaining requests, queued events, client wake-ups and connection teardown. Each kind makes
-     * some progress in every cycle, and more while the budget lasts.
+     * Runs deferred work: remaining requests, queued events, client wake-ups, connection teardown and setup. Each
+     * kind makes some progress in every cycle, and more while the budget lasts.
      *
      * @return the amount of work done, or 0 if idle
      */
@@ -182,7 +190,8 @@ public final class IpcServer implements AutoCloseable {
         budget.reset();
         int done = wakes.isEmpty() ? 0 : wakePending();
         if (hasDeferredWork || nextSlowTickNs - nowNs <= 0) {
-            done += serveReady() + flushOverflowQueues() + wakePending() + finishClosing() + doHousekeeping(nowNs);
+            done += serveReady() + flushOverflowQueues() + wakePending() + finishClosing();
+            done += runSetupSteps() + doHousekeeping(nowNs);
             hasDeferredWork = isDue(nowNs) || !queueing.isEmpty() || !paused.isEmpty();
         }
         budget.reset();
@@ -196,8 +205,19 @@ public final class IpcServer implements AutoCloseable {
         hasDeferredWork = true;
     }
 
+    /** Schedules one call of {@code step}, unless it is scheduled already. */
+    void deferSetup(final Runnable step) {
+        setupSteps.add(step);
+        hasDeferredWork = true;
+    }
+
+    void cancelSetup(final Runnable step) {
+        setupSteps.remove(step);
+    }
+
     private boolean isDue(final long nowNs) {
         return !ready.isEmpty()
+                || !setupSteps.isEmpty()
                 || !closing.isEmpty()
                 || !toRefresh.isEmpty()
                 || eventMemory.hasSurplus()
@@ -285,6 +305,16 @@ public final class IpcServer implements AutoCloseable {
         int done = 0;
         while (!closing.isEmpty() && mayDoMore(done)) {
             closing.remove().finish();
+            done++;
+        }
+        return done;
+    }
+
+    private int runSetupSteps() {
+        int done = 0;
+        // The clock is read before the first step too, because one step can use up the budget.
+        while (!setupSteps.isEmpty() && (!budget.isSpent() || done == 0)) {
+            setupSteps.removeFirst().run();
             done++;
         }
         return done;

@@ -33,6 +33,7 @@ public final class IpcService implements AutoCloseable {
     private final int socket;
 
     private final long pollData;
+    private final Runnable acceptStep = this::acceptOne;
 
     IpcService(final IpcServer server, final String name, final IpcHandler handler) throws IpcException {
         this.server = server;
@@ -46,7 +47,7 @@ public final class IpcService implements AutoCloseable {
         }
         socketFile = server.endpoint.socketFile(name);
         socket = listen();
-        pollData = server.polls.allocateSlot(this::acceptReady);
+        pollData = server.polls.allocateSlot((events, nowNs) -> server.deferSetup(acceptStep));
         final int watched = server.polls.add(socket, LinuxAbi.EPOLLIN, pollData);
         if (watched < 0) {
             server.polls.freeSlot(pollData);
@@ -119,25 +120,21 @@ public final class IpcService implements AutoCloseable {
         }
     }
 
-    private void acceptReady(final int events, final long nowNs) {
-        while (!server.budget.isSpent()) {
-            if (!server.quotas.hasFreeDescriptor(server.handshakes.size())) {
-                pause(
-                        "all file descriptors for clients are in use" + HostResourceLimits.remedy(LinuxAbi.EMFILE),
-                        nowNs);
-                return;
-            }
-            final int fd = Sockets.accept4(socket, LinuxAbi.SOCK_NONBLOCK | LinuxAbi.SOCK_CLOEXEC);
-            if (fd == -LinuxAbi.EAGAIN) {
-                return;
-            }
-            if (fd >= 0) {
-                Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 1);
-                new Handshake(this, fd, nowNs).start(nowNs);
-            } else if (fd != -LinuxAbi.EINTR && fd != -LinuxAbi.ECONNABORTED) {
-                pause(Errno.describe("accept", fd) + HostResourceLimits.remedy(-fd), nowNs);
-                return;
-            }
+    /** Accepts one client, and queues behind the other services for the next. */
+    private void acceptOne() {
+        final long nowNs = System.nanoTime();
+        if (!server.quotas.hasFreeDescriptor(server.handshakes.size())) {
+            pause("all file descriptors for clients are in use" + HostResourceLimits.remedy(LinuxAbi.EMFILE), nowNs);
+            return;
+        }
+        final int fd = Sockets.accept4(socket, LinuxAbi.SOCK_NONBLOCK | LinuxAbi.SOCK_CLOEXEC);
+        final boolean isTransient = fd == -LinuxAbi.EAGAIN || fd == -LinuxAbi.EINTR || fd == -LinuxAbi.ECONNABORTED;
+        if (fd >= 0) {
+            server.deferSetup(acceptStep);
+            Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 1);
+            new Handshake(this, fd, nowNs).start();
+        } else if (!isTransient) {
+            pause(Errno.describe("accept", fd) + HostResourceLimits.remedy(-fd), nowNs);
         }
     }
 
@@ -156,6 +153,7 @@ public final class IpcService implements AutoCloseable {
         }
         isOpen = false;
         if (socket >= 0) {
+            server.cancelSetup(acceptStep);
             server.polls.freeSlot(pollData);
             Sockets.shutdown(socket, LinuxAbi.SHUT_RDWR);
             FileSyscalls.close(socket);
