@@ -6,7 +6,8 @@
  *       which the engine must accept, and one in ten as user REFUSED, which it must reject. The others run as root.
  *       KILLS times, a client is killed with SIGKILL and replaced. On a busy machine this continues until each kind has
  *       received more than 100 responses. Then all clients are killed. Keys are iterated if ITERATE is 1.
- *       Reports "ready" when all have started, and finally
+ *       At the start, at most 20 clients wait for their first connection, so that another client does not queue behind all of them.
+ *       Reports "ready" when all have connected or were rejected, and finally
  *       "done cpg=N cmap=N quorum=N votequorum=N cfg=N allowed=N refused=N": the completed calls per library and for
  *       ALLOWED, and the rejected connections. Reports "failed WHAT ERROR" on an unexpected result.
  *   crowd witness GROUP
@@ -43,6 +44,7 @@
 #define ROUND_PAUSE_US 2000
 #define ROUNDS_TO_CONNECT 16
 #define MIN_RESPONSES 100
+#define CONNECTING_MAX 20
 
 /* State shared by all client processes. */
 static struct shared {
@@ -53,7 +55,7 @@ static struct shared {
 
 static uint64_t state;
 static int library;
-static int is_allowed_user, is_refused_user, is_iterating;
+static int is_allowed_user, is_refused_user, is_iterating, has_started;
 
 /* splitmix64 */
 static uint64_t next_random(void)
@@ -93,6 +95,9 @@ static int check(const char *what, cs_error_t rc, cs_error_t other)
 /* Returns whether the connection succeeded. */
 static int connected(const char *what, cs_error_t rc)
 {
+	if (!has_started)
+		atomic_fetch_add(&shared->started, 1);
+	has_started = 1;
 	if (is_refused_user) {
 		if (rc != CS_ERR_ACCESS)
 			fail("to refuse", rc);
@@ -252,7 +257,6 @@ static void client(int index, uid_t allowed, uid_t refused)
 		/* Changing the user id resets this setting. */
 		prctl(PR_SET_PDEATHSIG, SIGKILL);
 	}
-	atomic_fetch_add(&shared->started, 1);
 	for (;;) {
 		clients[library]();
 		rest();
@@ -283,16 +287,23 @@ static int is_served(void)
 	return shared->allowed > MIN_RESPONSES && shared->refused > MIN_RESPONSES;
 }
 
+static void await_started(int count)
+{
+	while (shared->started < count && !shared->is_failed)
+		usleep(1000);
+}
+
 static void crowd(int count, int kills, uid_t allowed, uid_t refused)
 {
 	pid_t *pids = calloc(count, sizeof *pids);
 	shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (shared == MAP_FAILED)
 		exit(1);
-	for (int i = 0; i < count; i++)
+	for (int i = 0; i < count; i++) {
+		await_started(i + 1 - CONNECTING_MAX);
 		pids[i] = begin(i, allowed, refused);
-	while (shared->started < count && !shared->is_failed)
-		usleep(1000);
+	}
+	await_started(count);
 	report("ready");
 	for (int i = 0; (i < kills || !is_served()) && !shared->is_failed; i++) {
 		int victim = next_random() % count;
