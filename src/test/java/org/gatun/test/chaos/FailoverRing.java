@@ -67,6 +67,7 @@ final class FailoverRing implements AutoCloseable {
     private final List<RingProbe> probes;
     private final List<CpgRecorderProcess> clients = new ArrayList<>();
     private final Map<Step, Integer> stepCounts = new TreeMap<>();
+    private final List<EngineUnderTest> c1Engines = new ArrayList<>();
     private long startMs;
     /** Tells the machine's pauses from those of a JVM. */
     private final SchedulingDelayMeter delays = new SchedulingDelayMeter();
@@ -101,6 +102,14 @@ final class FailoverRing implements AutoCloseable {
                         LOSS_PERCENT,
                         DELAY_MS,
                         cluster.engine(1).configuration().getParent().getParent()));
+    }
+
+    /**
+     * Before {@link #run}, limits all engines but the first to the compiler C1, as {@code docs/TUNE.md} advises for engines that share
+     * a host. Otherwise their C2 threads can wait for each other at real-time priority, and the rings for them.
+     */
+    void useC2InOneEngine() {
+        cluster.engines().stream().skip(1).forEach(c1Engines::add);
     }
 
     /**
@@ -145,7 +154,8 @@ final class FailoverRing implements AutoCloseable {
         for (final EngineUnderTest engine : cluster.engines()) {
             engine.editConfiguration(text -> text + "gatun {\n    rekey_interval: 7\n}\n");
             // A synchronous log would make the JVM wait for the disk.
-            engine.setJvmOptions("-Xlog:async -Xlog:safepoint:file=" + safepointLog(engine) + ":timenanos:filecount=0");
+            final String log = "-Xlog:async -Xlog:safepoint:file=" + safepointLog(engine) + ":timenanos:filecount=0";
+            engine.setJvmOptions(c1Engines.contains(engine) ? log + " -XX:TieredStopAtLevel=1" : log);
         }
         cluster.network().setFaults(link -> link.withDelay(TimeUnit.MILLISECONDS.toNanos(DELAY_MS)));
         // A starting JVM takes CPUs from the other engines, and their longest token gap cannot be cleared.

@@ -18,6 +18,7 @@ final class FailoverRingTest {
     @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldKeepItsRingAndExcludeDeadHostWithinOneSecond() throws IOException {
         try (FailoverRing ring = new FailoverRing(FailoverRing.TOKEN_MS, System.out::println)) {
+            ring.useC2InOneEngine();
             ring.run(Duration.ofSeconds(45));
             final long failoverMs = ring.killHost();
             assertTrue(failoverMs > FailoverRing.TOKEN_MS && failoverMs < 1000, failoverMs + " ms");
