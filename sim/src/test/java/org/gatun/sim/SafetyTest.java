@@ -599,6 +599,14 @@ final class SafetyTest {
                 SafetyScenario.of(SafetyScenario.planOf(1799149560094L)).run().failure());
     }
 
+    /** Under 90 % loss, node 1 forms a ring of its own 7.7 s before node 2, for which the arbiter waits. */
+    @Test
+    void shouldNotExpectDeliveriesWhileTheQuorumDeviceAwaitsALossyNode() {
+        assertNull(SafetyScenario.of(SafetyScenario.planOf(1799406889873L))
+                .run(Set.of(0)::contains)
+                .failure());
+    }
+
     @Test
     void shouldRepeatRunOfSeed() {
         final ClusterPlan plan = threeNodes(2, 2, ENCRYPTED, NOT_BUSY);

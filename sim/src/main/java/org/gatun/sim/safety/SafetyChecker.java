@@ -582,6 +582,7 @@ public final class SafetyChecker {
     /**
      * Partial loss is a series of short outages. None of them may evict the lossy node, and their sum has no bound. The
      * bound applies to mild loss, and while that node is excluded; {@link #VIEWS_MAX} limits how often it is readmitted.
+     * A quorum device decides only once the lossy node has left the old ring too, and the new ring waits for that.
      */
     private boolean isSlowedByLoss(final Fault fault, final Stall stall) {
         if (isCondition(fault) || (fault.kind() != FaultKind.LOSS && fault.kind() != FaultKind.BURSTS)) {
@@ -591,13 +592,20 @@ public final class SafetyChecker {
                 .filter(view -> view.timeMs() > stall.startMs() && view.timeMs() < fault.endMs())
                 .filter(view -> view.node() == stall.node() && view.timeMs() <= stall.endMs())
                 .anyMatch(view -> view.members().containsAll(fault.culprits()));
-        // A ring can be installed without ever completing its synchronization, and so without a quorum notification.
-        final List<Integer> members = history.views.stream()
-                .filter(view -> view.node() == stall.node() && view.timeMs() <= stall.startMs())
+        final boolean isMember = membersAt(stall.node(), stall.startMs()).containsAll(fault.culprits());
+        final boolean delaysDevice = cluster.device()
+                && fault.culprits().stream()
+                        .anyMatch(node -> membersAt(node, stall.startMs()).contains(stall.node()));
+        return readmitted || isMember || delaysDevice;
+    }
+
+    /** A ring can be installed without ever completing its synchronization, and so without a quorum notification. */
+    private List<Integer> membersAt(final int node, final long timeMs) {
+        return history.views.stream()
+                .filter(view -> view.node() == node && view.timeMs() <= timeMs)
                 .reduce((earlier, later) -> later)
-                .map(SafetyHistory.View::members)
+                .map(View::members)
                 .orElse(nodes);
-        return readmitted || members.containsAll(fault.culprits());
     }
 
     /**
