@@ -22,8 +22,8 @@ import org.jfree.data.xy.XYSeriesCollection;
 
 /** The measurements of a soak, one sample for each round. Plots them, and decides if they are flat. Not thread-safe. */
 final class SoakSamples {
-    /** The first quarter of a run is its warm-up. Each of the other three needs two samples. */
-    static final int MIN_SAMPLES = 8;
+    /** The first quarter of a run is its warm-up. A quarter needs three samples, so that its median ignores an outlier. */
+    static final int MIN_SAMPLES = 12;
 
     private static final int WIDTH = 1000;
     private static final int PANEL_HEIGHT = 150;
