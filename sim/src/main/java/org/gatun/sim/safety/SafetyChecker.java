@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.sim.plan.Fault;
@@ -568,7 +569,7 @@ public final class SafetyChecker {
             if (!others.contains(stall.node()) || lengthMs <= boundMs) {
                 continue;
             }
-            if (isSlowedByLoss(fault, stall)) {
+            if (isSlowedByLoss(fault, stall, boundMs)) {
                 longestStallByLossMs = Math.max(longestStallByLossMs, lengthMs);
             } else {
                 violate(
@@ -582,9 +583,9 @@ public final class SafetyChecker {
     /**
      * Partial loss is a series of short outages. None of them may evict the lossy node, and their sum has no bound. The
      * bound applies to mild loss, and while that node is excluded; {@link #VIEWS_MAX} limits how often it is readmitted.
-     * A quorum device decides only once the lossy node has left the old ring too, and the new ring waits for that.
+     * A quorum device decides only once the lossy node has left the old ring too, so the bound applies from then on.
      */
-    private boolean isSlowedByLoss(final Fault fault, final Stall stall) {
+    private boolean isSlowedByLoss(final Fault fault, final Stall stall, final int boundMs) {
         if (isCondition(fault) || (fault.kind() != FaultKind.LOSS && fault.kind() != FaultKind.BURSTS)) {
             return false;
         }
@@ -593,10 +594,27 @@ public final class SafetyChecker {
                 .filter(view -> view.node() == stall.node() && view.timeMs() <= stall.endMs())
                 .anyMatch(view -> view.members().containsAll(fault.culprits()));
         final boolean isMember = membersAt(stall.node(), stall.startMs()).containsAll(fault.culprits());
-        final boolean delaysDevice = cluster.device()
-                && fault.culprits().stream()
-                        .anyMatch(node -> membersAt(node, stall.startMs()).contains(stall.node()));
-        return readmitted || isMember || delaysDevice;
+        final boolean isDelayedByDevice = cluster.device() && stall.endMs() - deviceDecisionMs(stall) <= boundMs;
+        return readmitted || isMember || isDelayedByDevice;
+    }
+
+    /** Returns when a stalled node no longer waits for the quorum device, which is the stall's start if it does not wait. */
+    private long deviceDecisionMs(final Stall stall) {
+        final long timeoutMs = stall.startMs() + QuorumSettings.Device.DEFAULT.syncTimeoutMs();
+        return LongStream.range(stall.startMs(), timeoutMs)
+                .filter(timeMs -> !awaitsDevice(stall.node(), timeMs))
+                .findFirst()
+                .orElse(timeoutMs);
+    }
+
+    /** The arbiter decides nothing, and so a new ring does not synchronize, while an excluded node is still in the old one. */
+    private boolean awaitsDevice(final int node, final long timeMs) {
+        final List<Integer> members = membersAt(node, timeMs);
+        final boolean isSynchronized = history.quorumAt(node, timeMs).members().equals(members);
+        final boolean isOldRingInUse = nodes.stream()
+                .anyMatch(peer ->
+                        !members.contains(peer) && membersAt(peer, timeMs).contains(node));
+        return !isSynchronized && isOldRingInUse;
     }
 
     /** A ring can be installed without ever completing its synchronization, and so without a quorum notification. */

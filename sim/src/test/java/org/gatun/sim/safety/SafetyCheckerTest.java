@@ -26,6 +26,7 @@ final class SafetyCheckerTest {
     private static final int EXCLUSION_MS = TOKEN_MS + CONSENSUS_MS;
     private static final int SKEW_MS = HOLD_MS + RETRANSMIT_MS + SafetyChecker.SLACK_MS;
     private static final int STALL_MS = EXCLUSION_MS + HOLD_MS + SafetyChecker.SLACK_MS;
+    private static final int SYNC_TIMEOUT_MS = 30_000;
     private static final int LONG_MS = 60_000;
     private static final List<Path> INBOUND_TO_3 = List.of(new Path(1, 3), new Path(2, 3));
     private static final List<Path> ISOLATED_3 =
@@ -96,11 +97,19 @@ final class SafetyCheckerTest {
             return withTimeoutNode();
         }
 
-        /** All members install a ring and report it. */
-        private Episode ring(final int timeMs, final boolean quorate, final Integer... members) {
+        /** All members install a ring, but do not report it. */
+        Episode unsynchronizedRing(final int timeMs, final Integer... members) {
             ringSeq += 4;
             for (final int node : members) {
                 history.views.add(new SafetyHistory.View(timeMs, node, ringSeq, List.of(members)));
+            }
+            return this;
+        }
+
+        /** All members install a ring and report it. */
+        private Episode ring(final int timeMs, final boolean quorate, final Integer... members) {
+            unsynchronizedRing(timeMs, members);
+            for (final int node : members) {
                 history.quorums.add(new SafetyHistory.Quorum(timeMs, node, ringSeq, List.of(members), quorate));
             }
             return this;
@@ -125,7 +134,11 @@ final class SafetyCheckerTest {
         }
 
         Episode stall(final int node, final int durationMs) {
-            history.stalls.add(new SafetyHistory.Stall(0, durationMs, node));
+            return stall(node, 0, durationMs);
+        }
+
+        Episode stall(final int node, final int startMs, final int durationMs) {
+            history.stalls.add(new SafetyHistory.Stall(startMs, startMs + durationMs, node));
             return this;
         }
 
@@ -485,6 +498,54 @@ final class SafetyCheckerTest {
                 .quorateRing(0, 1, 2)
                 .stall(1, STALL_MS + 1)
                 .violates(Invariant.BOUNDED_STALL);
+    }
+
+    @Test
+    void shouldAwaitAnExcludedLossyNodeOnlyWithADevice() {
+        assertStallBoundFrom(0, () -> lossy(LONG_MS).unsynchronizedRing(0, 1, 2).inquorateRing(TOKEN_MS, 3));
+        assertStallBoundFrom(TOKEN_MS, () -> awaitingDevice(0).inquorateRing(TOKEN_MS, 3));
+    }
+
+    @Test
+    void shouldAwaitTheDeviceNoLongerThanItsTimeout() {
+        assertStallBoundFrom(SYNC_TIMEOUT_MS, () -> awaitingDevice(0));
+        assertStallBoundFrom(SYNC_TIMEOUT_MS, () -> awaitingDevice(0).inquorateRing(SYNC_TIMEOUT_MS + 1, 3));
+    }
+
+    @Test
+    void shouldNotAwaitADeviceThatHasDecided() {
+        assertStallBoundFrom(
+                HOLD_MS, () -> awaitingDevice(0).quorateRing(HOLD_MS, 1, 2).inquorateRing(TOKEN_MS, 3));
+    }
+
+    @Test
+    void shouldNotAwaitTheDeviceForTheEndOfALossyLinkThatStaysInTheRing() {
+        assertStallBoundFrom(
+                0,
+                () -> new Episode(FaultKind.LOSS, LONG_MS, LINK_2_3, 2, 3)
+                        .level(90)
+                        .withDevice()
+                        .inquorateRing(0, 3)
+                        .unsynchronizedRing(0, 1, 2));
+    }
+
+    @Test
+    void shouldAwaitTheDeviceOnlyFromTheStartOfAStall() {
+        final int startMs = EXCLUSION_MS;
+        final Supplier<Episode> late = () -> awaitingDevice(startMs).inquorateRing(startMs + TOKEN_MS, 3);
+        late.get().stall(1, startMs, TOKEN_MS + STALL_MS).holds();
+        late.get().stall(1, startMs, TOKEN_MS + STALL_MS + 1).violates(Invariant.BOUNDED_STALL);
+    }
+
+    /** Nodes 1 and 2 exclude the lossy node 3, which is still in the old ring. */
+    private Episode awaitingDevice(final int timeMs) {
+        return lossy(LONG_MS).withDevice().unsynchronizedRing(timeMs, 1, 2);
+    }
+
+    /** Asserts that a stall of node 1 that starts at time 0 is timed from this time on. */
+    private static void assertStallBoundFrom(final int timeMs, final Supplier<Episode> episode) {
+        episode.get().stall(1, timeMs + STALL_MS).holds();
+        episode.get().stall(1, timeMs + STALL_MS + 1).violates(Invariant.BOUNDED_STALL);
     }
 
     @Test
