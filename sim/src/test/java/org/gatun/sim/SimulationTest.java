@@ -65,6 +65,13 @@ final class SimulationTest {
         assertAllPropertiesHold(run(null, FIXED_SEEDS));
     }
 
+    /** A client of node 3 starts in the minority 2, 3, 5. Later, nodes 1, 3 and 6 are quorate by the tie breaker. */
+    @Test
+    void shouldKnowTheTieBreakerOfAClientThatStartsInAMinority() {
+        final SimSummary summary = SimRunner.random(null, System.out).run(1799414132481L, 1, System.nanoTime(), 1);
+        assertTrue(summary.failed.isEmpty(), "failed, see above");
+    }
+
     @Test
     @Tag("full")
     void shouldReachNearlyAllStateTableCells() {

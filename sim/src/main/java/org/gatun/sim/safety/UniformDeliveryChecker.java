@@ -68,6 +68,11 @@ public final class UniformDeliveryChecker {
     private final Map<Integer, TreeSet<Long>> quorateRings = new HashMap<>();
     /** For each quorate node, the last earlier quorate ring that a member of its ring knew; 0 after a loss of quorum. */
     private final Map<Integer, Long> previousRings = new HashMap<>();
+    /**
+     * For each running engine, the node that {@code auto_tie_breaker} prefers: the lowest of its last majority. A client
+     * that starts later in a smaller ring has not seen that majority.
+     */
+    private final Map<Integer, Integer> tieBreakers = new HashMap<>();
 
     public UniformDeliveryChecker(final ClusterPlan plan) {
         this.plan = plan;
@@ -85,13 +90,18 @@ public final class UniformDeliveryChecker {
             mixedRings.add(ring);
         }
         member.ring = new Ring(ring, nodes);
-        if (member.tieBreaker == 0 || margin(nodes) > 0) {
+        if (margin(nodes) > 0) {
             member.tieBreaker = Collections.min(nodes);
+        } else if (member.tieBreaker == 0) {
+            member.tieBreaker = tieBreakers.getOrDefault(client.nodeId(), Collections.min(nodes));
         }
     }
 
     /** Records that a node reports the quorum state of a ring. */
     public void onQuorum(final int node, final RingId ring, final List<Integer> members, final boolean quorate) {
+        if (margin(members) > 0) {
+            tieBreakers.put(node, Collections.min(members));
+        }
         if (!quorate) {
             previousRings.remove(node);
             return;
@@ -109,6 +119,7 @@ public final class UniformDeliveryChecker {
             crashedRings.add(quorateRingsOf(node).last());
         }
         quorateRings.remove(node);
+        tieBreakers.remove(node);
         previousRings.remove(node);
     }
 

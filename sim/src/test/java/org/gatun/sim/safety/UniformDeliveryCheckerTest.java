@@ -138,6 +138,37 @@ final class UniformDeliveryCheckerTest {
     }
 
     @Test
+    void shouldKeepTheTieBreakerOfTheEngineForAClientThatStartsInAMinority() {
+        report(RING.sequence(), 1, 2, 3, 4);
+        deliverToNewClientOf3(1, 3);
+        assertEquals(0, checker.check());
+    }
+
+    @Test
+    void shouldNotMoveTheTieBreakerToTheMinorityInWhichAClientStarts() {
+        report(RING.sequence(), 1, 2, 3, 4);
+        deliverToNewClientOf3(2, 3);
+        assertLost();
+    }
+
+    @Test
+    void shouldForgetTheTieBreakerOfAnEngineThatStops() {
+        report(RING.sequence(), 1, 2, 3, 4);
+        checker.onStop(3);
+        deliverToNewClientOf3(1, 3);
+        assertLost();
+    }
+
+    /** A client starts in a ring of nodes 2 and 3, and then receives a message with quorum in a ring of these nodes. */
+    private void deliverToNewClientOf3(final Integer... half) {
+        plan.autoTieBreaker = true;
+        final ProcessId client = new ProcessId(3, 101);
+        checker.onRing(client, new RingId(2, 12), List.of(2, 3));
+        checker.onRing(client, new RingId(half[0], 16), List.of(half));
+        checker.onMessage(client, client, 0, /* quorate= */ true, 0);
+    }
+
+    @Test
     void shouldAllowAMinorityToDeliverOnlyAfterItHasReportedTheLossOfQuorum() {
         ring(12, 1, 2);
         deliver(/* quorate= */ false, 4);
