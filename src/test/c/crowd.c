@@ -1,12 +1,12 @@
 /* Stress test with concurrent clients of all libraries. Each client is a process that connects, tracks, sends and
  * queries in an endless loop.
  *
- *   crowd clients SEED COUNT KILLS ALLOWED REFUSED ITERATE
+ *   crowd clients SEED COUNT CONNECTING KILLS ALLOWED REFUSED ITERATE
  *       Starts COUNT clients, round-robin over cpg, cmap, quorum, votequorum and cfg. One in ten runs as user ALLOWED,
  *       which the engine must accept, and one in ten as user REFUSED, which it must reject. The others run as root.
  *       KILLS times, a client is killed with SIGKILL and replaced. On a busy machine this continues until each kind has
  *       received more than 100 responses. Then all clients are killed. Keys are iterated if ITERATE is 1.
- *       At the start, at most 20 clients wait for their first connection, so that another client does not queue behind all of them.
+ *       At the start, at most CONNECTING clients wait for their first connection at a time.
  *       Reports "ready" when all have connected or were rejected, and finally
  *       "done cpg=N cmap=N quorum=N votequorum=N cfg=N allowed=N refused=N": the completed calls per library and for
  *       ALLOWED, and the rejected connections. Reports "failed WHAT ERROR" on an unexpected result.
@@ -44,7 +44,6 @@
 #define ROUND_PAUSE_US 2000
 #define ROUNDS_TO_CONNECT 16
 #define MIN_RESPONSES 100
-#define CONNECTING_MAX 20
 
 /* State shared by all client processes. */
 static struct shared {
@@ -293,14 +292,14 @@ static void await_started(int count)
 		usleep(1000);
 }
 
-static void crowd(int count, int kills, uid_t allowed, uid_t refused)
+static void crowd(int count, int connecting, int kills, uid_t allowed, uid_t refused)
 {
 	pid_t *pids = calloc(count, sizeof *pids);
 	shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (shared == MAP_FAILED)
 		exit(1);
 	for (int i = 0; i < count; i++) {
-		await_started(i + 1 - CONNECTING_MAX);
+		await_started(i + 1 - connecting);
 		pids[i] = begin(i, allowed, refused);
 	}
 	await_started(count);
@@ -425,10 +424,10 @@ static void witness(const char *group_name)
 
 int main(int argc, char **argv)
 {
-	if (argc == 8 && strcmp(argv[1], "clients") == 0) {
+	if (argc == 9 && strcmp(argv[1], "clients") == 0) {
 		state = strtoull(argv[2], NULL, 10);
-		is_iterating = atoi(argv[7]);
-		crowd(atoi(argv[3]), atoi(argv[4]), atoi(argv[5]), atoi(argv[6]));
+		is_iterating = atoi(argv[8]);
+		crowd(atoi(argv[3]), atoi(argv[4]), atoi(argv[5]), atoi(argv[6]), atoi(argv[7]));
 	} else if (argc == 3 && strcmp(argv[1], "witness") == 0) {
 		witness(argv[2]);
 	} else {

@@ -21,20 +21,23 @@ public final class ClientSwarm extends ClientProgram {
     }
 
     /**
-     * Starts {@code count} clients of all C libraries, some running as the given users. Kills {@code kills} of them one
-     * by one, and finally all. They iterate over keys unless the engine is C corosync, which that can crash.
+     * Starts {@code count} clients of all C libraries, {@code connecting} at a time, some running as the given users. Kills
+     * {@code kills} of them one by one, and finally all. They iterate over keys unless the engine is C corosync, which that
+     * can crash.
      */
     public static ClientSwarm clients(
             final EngineUnderTest engine,
             final long seed,
             final int count,
+            final int connecting,
             final int kills,
             final int allowedUid,
             final int deniedUid,
             final Supplier<String> diagnosis) {
         final List<String> command = new ArrayList<>(LOW_PRIORITY);
         command.addAll(List.of(CPrograms.crowd().toString(), "clients"));
-        for (final long argument : new long[] {seed, count, kills, allowedUid, deniedUid, iterates(engine)}) {
+        for (final long argument :
+                new long[] {seed, count, connecting, kills, allowedUid, deniedUid, iterates(engine)}) {
             command.add(Long.toString(argument));
         }
         return new ClientSwarm(engine, command, diagnosis);

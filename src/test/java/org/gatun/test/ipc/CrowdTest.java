@@ -43,6 +43,9 @@ class CrowdTest {
      */
     private static final int C_ENGINE_CLIENTS = 50;
 
+    /** Clients that connect at a time in a timed round. A witness that reconnects queues behind them. */
+    private static final int CONNECTING = 20;
+
     private static final int KILLS = 200;
     private static final int JAVA_KILLS = 2;
     private static final int ROUNDS = 3;
@@ -99,15 +102,14 @@ class CrowdTest {
         final long resident = EngineFootprint.nativeResidentKib(engine);
         for (int round = 2; round <= (isGatun ? ROUNDS : 1); round++) {
             round(cluster, witnesses, round);
-            Await.until(
-                    "the engine is as before",
-                    () -> {
-                        final EngineFootprint now = EngineFootprint.of(engine);
-                        return now.equals(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
-                    },
-                    cluster::diagnosis);
+            awaitFootprint(cluster, before);
         }
         if (isGatun) {
+            // All connect at once. A witness then waits as long as the host needs for 200 handshakes, so this is not
+            // timed.
+            runCrowd(cluster, ROUNDS + 1, CLIENTS);
+            witnesses.forEach(ClientSwarm::maxLatencyUs);
+            awaitFootprint(cluster, before);
             heap = ProcessUsage.liveHeap(engine.pid()) - heap;
         }
         final long grown = EngineFootprint.nativeResidentKib(engine) - resident;
@@ -115,12 +117,36 @@ class CrowdTest {
         assertTrue(heap < HEAP_GROWTH_MAX, "the heap has grown by " + heap);
     }
 
+    private static void awaitFootprint(final Cluster cluster, final EngineFootprint before) {
+        Await.until(
+                "the engine is as before",
+                () -> {
+                    final EngineFootprint now = EngineFootprint.of(cluster.engine(1));
+                    return now.equals(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
+                },
+                cluster::diagnosis);
+    }
+
     private static void round(final Cluster cluster, final List<ClientSwarm> witnesses, final int round) {
-        final EngineUnderTest engine = cluster.engine(1);
         witnesses.forEach(ClientSwarm::maxLatencyUs);
+        runCrowd(cluster, round, CONNECTING);
+        for (final ClientSwarm witness : witnesses) {
+            final long wait = witness.maxLatencyUs();
+            // Gatun only: an overloaded C engine has been seen to time out the token, which stalled clients on both
+            // nodes for seconds.
+            if (cluster.engine(1).kind() == EngineKind.GATUN) {
+                assertTrue(
+                        wait < WAIT_MAX_US,
+                        () -> "waited for " + wait + " us: " + witness + "\n" + cluster.diagnosis());
+            }
+        }
+    }
+
+    private static void runCrowd(final Cluster cluster, final int seed, final int connecting) {
+        final EngineUnderTest engine = cluster.engine(1);
         final int clients = engine.kind() == EngineKind.GATUN ? CLIENTS : C_ENGINE_CLIENTS;
         try (ClientSwarm crowd =
-                ClientSwarm.clients(engine, round, clients, KILLS, ALLOWED, REFUSED, cluster::diagnosis)) {
+                ClientSwarm.clients(engine, seed, clients, connecting, KILLS, ALLOWED, REFUSED, cluster::diagnosis)) {
             crowd.await("ready");
             for (int i = 0; i < JAVA_KILLS; i++) {
                 try (ClientSwarm java = ClientSwarm.ofJava(engine, JavaClients.class, cluster::diagnosis)) {
@@ -133,16 +159,6 @@ class CrowdTest {
             assertTrue(done.matches(), crowd::lastReports);
             for (int i = 1; i <= done.groupCount(); i++) {
                 assertTrue(Integer.parseInt(done.group(i)) > RESPONSES_MIN, crowd::lastReports);
-            }
-        }
-        for (final ClientSwarm witness : witnesses) {
-            final long wait = witness.maxLatencyUs();
-            // Gatun only: an overloaded C engine has been seen to time out the token, which stalled clients on both
-            // nodes for seconds.
-            if (engine.kind() == EngineKind.GATUN) {
-                assertTrue(
-                        wait < WAIT_MAX_US,
-                        () -> "waited for " + wait + " us: " + witness + "\n" + cluster.diagnosis());
             }
         }
         engine.run("corosync-cmapctl", "-D", "crowd.").orThrow();
