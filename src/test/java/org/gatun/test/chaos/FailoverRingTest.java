@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A short run of {@code bin/chaos failover}. */
+/** A short run of {@code bin/chaos failover}, in which only one engine uses the compiler C2. */
 @Tag("interop")
 @Tag("full")
 @Tag("latency")
