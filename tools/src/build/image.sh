@@ -55,6 +55,13 @@ trap stop_training EXIT
 "$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$build_classpath:$work/classes" org.gatun.tools.build.ImageJars "$new"/lib/*.jar
 # package.sh gives this time to all files.
 touch -d "@${SOURCE_DATE_EPOCH:-$(date +%s)}" "$new"/lib/*.jar
+# List the classes that the engine loads at its start (ClassPreloader). Bouncy Castle's provider finds its algorithms by name.
+closure() (
+  cd "$new/lib"
+  "$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$work/classes" org.gatun.tools.build.ClassClosure "$1" "$2" $(<classpath)
+)
+closure 'org/gatun/(engine|ipc|natives)/.*' '.*/BouncyCastleProvider' >"$new/lib/gatund.preload"
+closure 'org/bouncycastle/jcajce/provider/(symmetric/AES|digest/(MD5|SHA1|SHA256|SHA384|SHA512))' '' >"$new/lib/bouncycastle.preload"
 train="org.gatun.tools.TrainingLauncher $work/classes org.gatun.tools.build"
 
 # Trains the tools against the training engine. Usage: tools CACHE-TO-MAKE|'' COMMAND…

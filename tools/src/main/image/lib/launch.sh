@@ -4,7 +4,7 @@ program=java
 
 # Ignore host-wide Java options, and use UTF-8 in every locale. Supervised child processes get the original variables
 # back (SamChild).
-for name in JAVA_TOOL_OPTIONS _JAVA_OPTIONS JDK_JAVA_OPTIONS LC_ALL MALLOC_ARENA_MAX; do
+for name in JAVA_TOOL_OPTIONS _JAVA_OPTIONS JDK_JAVA_OPTIONS LC_ALL MALLOC_ARENA_MAX MALLOC_MMAP_THRESHOLD_; do
   eval "export GATUN_HOST_$name=\"\${$name-}\""
   unset $name
 done

@@ -114,10 +114,6 @@ public final class Engine implements EngineControl {
         final ClientServer clients = environment.clients();
         final RingCounters ringCounters = new RingCounters();
         final BlockingTaskExecutor configurationReader = background("configuration");
-        configurationReader.execute(() -> {
-            process.initializeInBackground();
-            return () -> {};
-        });
         final DutyCycleTracker cycles = new DutyCycleTracker(ringCounters);
         journal = new JournalRecorder(
                 transport.knetLinks(),
@@ -274,10 +270,13 @@ public final class Engine implements EngineControl {
     public void start() {
         try {
             process.configureThread();
+            process.lockCode();
             environment.start();
             final long nowNs = environment.nanoTime();
             ring.start(nowNs);
             transport.start(ring, nowNs);
+            // libknet has loaded its plugins. The first call has done the slow part before the ring's timers run.
+            process.lockCode();
         } catch (final RuntimeException | Error e) {
             recordFailure(e);
             throw e;

@@ -28,10 +28,13 @@ public interface EngineHost {
      */
     default void initialize(final WorkerThread logWork, final Function<String, BlockingTaskExecutor> threads) {}
 
-    /** Performs slow initialization, such as locking code in memory. Called once, on a background thread. */
-    default void initializeInBackground() {}
+    /**
+     * Locks all mapped code in memory, and blocks on the disk for that. Called before the ring's first duty cycle, and on a
+     * background thread before each reload takes effect, because that may have loaded a library.
+     */
+    default void lockCode() {}
 
-    /** Sets the scheduling policy of the calling thread. Called once, on the engine's thread. */
+    /** Prepares the calling thread: loads its classes, and sets its scheduling policy. Called once, on the engine's thread. */
     default void configureThread() {}
 
     /** See {@link org.gatun.engine.service.EngineControl#stateDirectory}. */

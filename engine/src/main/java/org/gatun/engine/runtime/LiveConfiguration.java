@@ -284,6 +284,8 @@ final class LiveConfiguration {
                 if (keyRotation != null) {
                     keyRotation.prepare(fresh.effective().totem().knet().crypto());
                 }
+                transport.prepare(fresh.effective().totem());
+                process.lockCode();
                 final long cryptoId = keyRotation == null
                         ? 0
                         : fresh.effective().totem().knet().crypto().id();

@@ -68,6 +68,9 @@ public interface RingTransport extends TotemTransport, TransportControl, AutoClo
     /** Returns the time at which {@link #doWork} is next due, or {@link Long#MAX_VALUE} if nothing is scheduled. */
     long nextDeadlineNs();
 
+    /** Loads the native code that a reloaded configuration needs. Blocks, and is called on one background thread. */
+    default void prepare(final TotemSettings settings) {}
+
     /** Applies the nodes, links and settings of a reloaded configuration that has been validated. */
     void reconfigure(TotemSettings settings);
 

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
@@ -28,6 +29,8 @@ import org.gatun.natives.memory.Precompiled;
  * <p>Signatures, per-entry digests and native libraries are removed. The JVM excludes the classes of a signed jar from the
  * AOT cache, and verifies the signature at each start. Gatun never loads aircompressor's native libraries, which come
  * without their licences, and RocksDB's is a file of the image.
+ *
+ * <p>No package stays sealed. The JVM would refuse to start from a cache with its classes once the image has been moved.
  *
  * <p>The classes that the engine runs get the empty interface {@link Precompiled}.
  */
@@ -56,7 +59,9 @@ public final class ImageJars {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JarFile jar = new JarFile(path.toFile());
                 ZipOutputStream out = new ZipOutputStream(bytes)) {
-            if (jar.stream().noneMatch(entry -> isRemoved(entry) || isMarked(entry))) {
+            final boolean isSealed = jar.getManifest() != null
+                    && jar.getManifest().getMainAttributes().containsKey(Attributes.Name.SEALED);
+            if (!isSealed && jar.stream().noneMatch(entry -> isRemoved(entry) || isMarked(entry))) {
                 return;
             }
             for (final ZipEntry entry : Collections.list(jar.entries())) {
@@ -79,6 +84,7 @@ public final class ImageJars {
             if (entry.getName().equals(JarFile.MANIFEST_NAME)) {
                 final Manifest manifest = new Manifest(in);
                 manifest.getEntries().clear();
+                manifest.getMainAttributes().remove(Attributes.Name.SEALED);
                 manifest.write(out);
             } else if (isMarked(entry)) {
                 out.write(mark(in.readAllBytes()));

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
@@ -31,6 +32,7 @@ final class DaemonHost implements EngineHost {
     private static final Logger LOG = LoggerFactory.getLogger(Loggers.name("MAIN"));
 
     private final SystemSettings system;
+    private final GatunSettings.Crypto crypto;
     private final LoggingSystem logging;
     private final SystemdNotify systemd = SystemdNotify.fromEnvironment();
     private final SystemdReadyNotifier ready = new SystemdReadyNotifier(systemd::ready);
@@ -39,6 +41,7 @@ final class DaemonHost implements EngineHost {
 
     DaemonHost(final DaemonConfiguration configuration) {
         system = configuration.engine().system();
+        crypto = configuration.engine().gatun().crypto();
         logging = configuration.logging();
     }
 
@@ -55,12 +58,13 @@ final class DaemonHost implements EngineHost {
     }
 
     @Override
-    public void initializeInBackground() {
+    public void lockCode() {
         RealtimeScheduling.lockCode();
     }
 
     @Override
     public void configureThread() {
+        ClassPreloader.load(crypto);
         RealtimeScheduling.apply(system);
     }
 

@@ -28,9 +28,12 @@ public final class RealtimeScheduling {
     private static final Logger LOG = Loggers.get("MAIN");
     private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
     static final Path THREADS = Path.of("/proc/self/task");
-    /** Matches a private, readable file mapping in {@code /proc/self/maps}, capturing its address range and path. */
+    /** Matches the start of the module image or a private, readable file mapping in {@code /proc/self/maps}, with its range and path. */
     private static final Pattern MAPPED_FILE =
-            Pattern.compile("(\\p{XDigit}+)-(\\p{XDigit}+) r..p \\S+ \\S+ \\S+ +(/.*)");
+            Pattern.compile("(\\p{XDigit}+)-(\\p{XDigit}+) r..(?:p|s(?= 0+ .*/lib/modules)) \\S+ \\S+ \\S+ +(/.*)");
+
+    /** The length of the start of the module image that has the modules which the ring thread can use. */
+    private static final long MODULES_LOCKED = Long.getLong("gatun.modules.locked", Long.MAX_VALUE);
 
     private static final int NICE_MIN = 19;
     private static final int NICE_MAX = -20;
@@ -56,21 +59,20 @@ public final class RealtimeScheduling {
 
     /**
      * Faults in and locks the mapped code and precompiled classes, even unused ones, because the disk may hang when
-     * they are needed. Blocks on disk I/O. Skips the JDK's module image, of which the engine uses little.
+     * they are needed. Blocks on disk I/O. That includes the JDK's classes, in its module image.
      */
     public static void lockCode() {
         try (Stream<String> mappings = Files.lines(Path.of("/proc/self/maps"))) {
-            mappings.map(MAPPED_FILE::matcher)
-                    .filter(Matcher::matches)
-                    .filter(file -> !file.group(3).endsWith("/lib/modules"))
-                    .forEach(file -> {
-                        final long address = Long.parseUnsignedLong(file.group(1), 16);
-                        final int result =
-                                MemorySyscalls.mlock(address, Long.parseUnsignedLong(file.group(2), 16) - address);
-                        if (result < 0) {
-                            LOG.debug("Could not lock {}: {}", file.group(3), Errno.describe("mlock", result));
-                        }
-                    });
+            mappings.map(MAPPED_FILE::matcher).filter(Matcher::matches).forEach(file -> {
+                final long address = Long.parseUnsignedLong(file.group(1), 16);
+                final long length = Long.parseUnsignedLong(file.group(2), 16) - address;
+                final boolean isModuleImage = file.group(3).endsWith("/lib/modules");
+                final int result =
+                        MemorySyscalls.mlock(address, isModuleImage ? Math.min(length, MODULES_LOCKED) : length);
+                if (result < 0) {
+                    LOG.debug("Could not lock {}: {}", file.group(3), Errno.describe("mlock", result));
+                }
+            });
         } catch (final IOException | UncheckedIOException e) {
             LOG.warn("Cannot read /proc/self/maps, so the process's code is not locked in memory: {}", e.getMessage());
         }

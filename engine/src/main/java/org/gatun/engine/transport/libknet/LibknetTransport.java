@@ -3,9 +3,12 @@ package org.gatun.engine.transport.libknet;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.KnetSettings;
 import org.gatun.engine.config.model.LinkSettings;
@@ -55,6 +58,9 @@ public final class LibknetTransport implements RingTransport {
     private TransportListener input;
     private KnetHandle knet;
     private KnetTopology topology;
+    /** The crypto and compression models that libknet has loaded. After the constructor, only {@link #prepare} uses it. */
+    private final Set<String> plugins = new HashSet<>(Set.of("none"));
+
     private NozzleDeviceManager nozzle;
     private volatile LibknetKeyRotation keyRotation;
     private KnetLogReader log;
@@ -73,6 +79,7 @@ public final class LibknetTransport implements RingTransport {
     public LibknetTransport(final TotemSettings settings, final boolean fallbackAllowed) {
         this.settings = Objects.requireNonNull(settings);
         this.fallbackAllowed = fallbackAllowed;
+        plugins.addAll(pluginsOf(settings));
         this.channel = new KnetChannel(arena, settings.localNode().nodeId());
     }
 
@@ -192,6 +199,38 @@ public final class LibknetTransport implements RingTransport {
     @Override
     public boolean isConfigured(final int nodeId) {
         return settings.node(nodeId) != null;
+    }
+
+    /** libknet loads a plugin for the whole process when a handle first needs it, so a temporary handle does that. */
+    @Override
+    public void prepare(final TotemSettings requested) {
+        if (plugins.containsAll(pluginsOf(requested))) {
+            return;
+        }
+        final CryptoSettings crypto = requested.knet().crypto();
+        final int nodeId = requested.localNode().nodeId();
+        // The ring's own handle will log any error.
+        try (KnetHandle loader = KnetHandle.open(nodeId, 0, KnetLog.ERR, /* privileged= */ false, routing)) {
+            if (crypto.isEnabled()) {
+                loader.setCrypto(
+                        1,
+                        crypto.model(),
+                        crypto.cipher(),
+                        crypto.hash(),
+                        crypto.key().bytes());
+            }
+            loader.setCompression(
+                    requested.knet().compressionModel(), 0, requested.knet().compressionLevel());
+            plugins.addAll(pluginsOf(requested));
+        } catch (final LinuxException e) {
+            LOG.debug("Cannot load libknet's plugins in advance: {}", e.getMessage());
+        }
+    }
+
+    private static List<String> pluginsOf(final TotemSettings settings) {
+        final CryptoSettings crypto = settings.knet().crypto();
+        return List.of(
+                crypto.isEnabled() ? crypto.model() : "none", settings.knet().compressionModel());
     }
 
     @Override
