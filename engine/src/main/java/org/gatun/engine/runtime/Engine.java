@@ -225,7 +225,9 @@ public final class Engine implements EngineControl {
         statistics.add(HealthReport.LAG, () -> ConfigValue.ofU64(progress.get().lagMs()));
         statistics.add(HealthReport.OBSTACLE, () -> {
             final RingProgress now = progress.get();
-            return ConfigValue.ofString(now.obstacle() + " " + Integer.toUnsignedString(now.nodeId()));
+            final boolean isRecovering = now.obstacle() == RingProgress.Obstacle.RECOVERY;
+            final String recovery = isRecovering ? " " + now.recovered() + ' ' + now.unrecovered() : "";
+            return ConfigValue.ofString(now.obstacle() + " " + Integer.toUnsignedString(now.nodeId()) + recovery);
         });
         final ConfigValue version = ConfigValue.ofString(Installation.runningVersion());
         statistics.add(HealthReport.VERSION, () -> version);

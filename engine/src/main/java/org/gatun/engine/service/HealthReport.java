@@ -22,7 +22,7 @@ import org.gatun.engine.service.stats.StatisticsMap;
 public final class HealthReport {
     /** The statistic with {@link org.gatun.engine.totem.RingProgress#lagMs}. */
     public static final String LAG = "stats.engine.delivery_lag_ms";
-    /** The statistic with the name of the obstacle, a space, and its node id. */
+    /** The statistic with the name of the obstacle and its node id, and for a recovery its two counts, separated by spaces. */
     public static final String OBSTACLE = "stats.engine.delivery_obstacle";
     /** The statistic with the longest gap between tokens that the ring has survived. */
     public static final String LONGEST_GAP = "stats.engine.longest_token_gap_ms";

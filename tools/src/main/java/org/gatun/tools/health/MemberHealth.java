@@ -83,24 +83,27 @@ final class MemberHealth {
         final long tokenMs = number(state.text("runtime.config.totem.token"));
         // An idle ring shows no progress while it holds the token, by default for less than a fifth of the timeout.
         final long limitMs = Math.max(tokenMs / 2, 2 * number(state.text("runtime.config.totem.hold")));
-        if (tokenMs > 0 && lagMs >= limitMs) {
-            final String[] words = (text(worst, HealthReport.OBSTACLE) + ' ').split(" ", -1);
-            final Obstacle obstacle = Stream.of(Obstacle.values())
-                    .filter(known -> known.name().equals(words[0]))
-                    .findFirst()
-                    .orElse(Obstacle.TOKEN);
+        final String[] words = (text(worst, HealthReport.OBSTACLE) + "   ").split(" ", -1);
+        final Obstacle obstacle = Stream.of(Obstacle.values())
+                .filter(known -> known.name().equals(words[0]))
+                .findFirst()
+                .orElse(Obstacle.TOKEN);
+        if (tokenMs > 0 && (lagMs >= limitMs || obstacle == Obstacle.RECOVERY)) {
             final int lagging = (int) number(words[1]);
             problems.add(new Problem(
                     lagMs >= tokenMs ? Severity.CRITICAL : Severity.WARNING,
                     "ring-stalled",
                     String.format(Locale.ROOT, "delivery is stalled or %.1f s behind: ", lagMs / 1000.0)
-                            + explain(obstacle, lagging),
+                            + explain(obstacle, lagging, number(words[2]), number(words[3])),
                     lagging == 0 ? List.of() : List.of(lagging)));
         }
     }
 
-    private String explain(final Obstacle obstacle, final int lagging) {
+    private String explain(final Obstacle obstacle, final int lagging, final long recovered, final long unrecovered) {
         return switch (obstacle) {
+            case RECOVERY ->
+                "the new ring is in recovery, and retransmits messages that some members lack: " + recovered
+                        + " done, at most " + unrecovered + " to go";
             case MEMBERSHIP -> "the nodes are forming a new ring, so the members and votes below are out of date";
             case TOKEN -> "the token does not arrive. A member is down, paused or cut off";
             case RETRANSMISSION ->

@@ -478,6 +478,15 @@ class ClusterHealthTest {
     }
 
     @Test
+    void shouldReportTheProgressOfARecovery() {
+        reportHealth(2, "stats.engine.delivery_lag_ms=1000 stats.engine.delivery_obstacle=RECOVERY+0+700+9000");
+        assertProblems(
+                1,
+                "WARNING: delivery is stalled or 1.0 s behind: the new ring is in recovery, and retransmits messages"
+                        + " that some members lack: 700 done, at most 9000 to go");
+    }
+
+    @Test
     void shouldNeedAReportOfEveryGatunMember() {
         state.statistics().put(ConfigSummary.key(2), CmapValue.ofString(""));
         assertProblems(1, "WARNING: no reply from n2 (2): down, paused, overloaded or cut off from this node");

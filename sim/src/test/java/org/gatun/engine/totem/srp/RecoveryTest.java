@@ -9,7 +9,9 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.gatun.engine.totem.RingProgress;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.OrfToken;
@@ -49,7 +51,7 @@ final class RecoveryTest {
 
     /** The token's sequence number counts its hops. The member that has the message is the last on the commit token. */
     @ParameterizedTest
-    @CsvSource({"false, 2", "true, 6"})
+    @CsvSource({"false, 2", "true, 4"})
     void shouldShortenTheRecoveryOnlyIfNoMemberLacksAMessage(final boolean lacksMessage, final int rotations) {
         try (ScriptedRing cluster = ring(0)) {
             cluster.loss = hop -> lacksMessage && hop.type() == TotemHeader.MCAST && hop.to().id != 3;
@@ -272,9 +274,62 @@ final class RecoveryTest {
         }
     }
 
+    /** In each of two partitions, one member lacks so many messages that all of them do not fit the window together. */
+    @Test
+    void shouldMergePartitionsThatMustRecoverMoreThanAWindow() {
+        final int messages = 12_000;
+        try (ScriptedRing cluster =
+                new ScriptedRing(4, RingSettings.ofThreeNodes().with("fail_recv_const", 1_000_000))) {
+            cluster.recording = false;
+            final Predicate<ScriptedRing.Hop> crosses = hop -> hop.from() <= 2 != hop.to().id <= 2;
+            final Predicate<ScriptedRing.Hop> isMissed = hop -> hop.type() == TotemHeader.MCAST
+                    && hop.to().id % 2 == 0
+                    && hop.to().ring.state() != RingState.RECOVERY;
+            cluster.loss = crosses;
+            cluster.nodes.forEach(ScriptedNode::start);
+            cluster.run(20_000);
+            cluster.nodes.forEach(ScriptedNode::takeEvents);
+            cluster.loss = crosses.or(isMissed);
+            for (int sent = 0; sent < messages; sent++) {
+                cluster.runUntil(
+                        "room",
+                        1000,
+                        all -> all.node(1).sendQueue().available() > 1
+                                && all.node(3).sendQueue().available() > 1);
+                cluster.node(1).send(sent);
+                cluster.node(3).send(sent);
+            }
+            cluster.runUntil(
+                    "delivery",
+                    10_000,
+                    all -> all.node(1).events.size() == messages
+                            && all.node(3).events.size() == messages);
+            cluster.loss = isMissed;
+            cluster.runUntil(
+                    "half of the recovery", 10_000, all -> progress(all).recovered() > messages);
+            assertEquals(RingProgress.Obstacle.RECOVERY, progress(cluster).obstacle());
+            assertTrue(
+                    progress(cluster).unrecovered() > messages / 2,
+                    () -> progress(cluster).toString());
+            final long rotationNs = 4 * cluster.latencyNs;
+            cluster.runUntil(
+                    "one ring",
+                    300 * rotationNs / ScriptedRing.MS,
+                    all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3, 4)));
+            for (final int id : new int[] {2, 4}) {
+                assertEquals(
+                        cluster.node(id - 1).events.subList(0, messages),
+                        cluster.node(id).events.subList(0, messages));
+            }
+        }
+    }
+
+    private static RingProgress progress(final ScriptedRing cluster) {
+        return cluster.node(2).ring.progress(cluster.node(2).nowNs());
+    }
+
     /**
-     * Two members hold a full window of messages, and a third lacks an early one. The recovery window can take the
-     * retransmissions of either member, but not of both.
+     * Two members hold a full window of messages, and a third lacks an early one. The recovery must not take a rotation for each.
      */
     @ParameterizedTest
     @CsvSource({"0, 0", "0x7fff_fff8, 0", "0, 7", "0, 3"})

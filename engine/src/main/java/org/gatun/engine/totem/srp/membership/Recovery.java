@@ -162,8 +162,8 @@ public final class Recovery {
     }
 
     /**
-     * Aborts any recovery in progress without installing the ring. Recovered messages are kept if another member may have
-     * installed it. In a ring with a C member they are dropped, as in C corosync.
+     * Aborts any recovery in progress without installing the ring. All recovered messages are kept if another member may
+     * have installed it. In a ring with a C member they are dropped, as in C corosync.
      */
     void abort() {
         final boolean mayBeInstalledElsewhere =

@@ -166,6 +166,11 @@ public final class RingContext {
         return ProtocolExtension.RESERVATIONS.isIn(committedCapabilities);
     }
 
+    /** Returns true if the members of the ring {@link #id} keep what they recover, and so free its frames during the recovery. */
+    public boolean slidesRecoveryWindow() {
+        return ProtocolExtension.SAFE_DELIVERY.isIn(committedCapabilities);
+    }
+
     /** Returns true if the members of the ring {@link #id} have agreed on {@link ProtocolExtension#FAST_FORMATION}. */
     public boolean usesFastFormation() {
         return ProtocolExtension.FAST_FORMATION.isIn(committedCapabilities);

@@ -34,6 +34,8 @@ public final class ProgressTracker {
     private long visitNs;
     private int lastAru;
     private int laggingMember;
+    /** The backlog of the last token if that was of a recovery, and otherwise 0. */
+    private int unrecovered;
 
     ProgressTracker(final RingContext ring, final ReceiveWindow receiveWindow, final McastSender sender) {
         this.ring = ring;
@@ -57,6 +59,7 @@ public final class ProgressTracker {
         visitNs = nowNs;
         laggingMember = token.aru == lastAru ? token.aruAddr : 0;
         lastAru = token.aru;
+        unrecovered = ring.state() == RingState.RECOVERY ? Math.max(0, token.backlog) : 0;
         ring.counters.stalls.onToken(nowNs, ring.state() == RingState.OPERATIONAL ? laggingMember : 0);
         if (ring.state() != RingState.OPERATIONAL || !sender.isSynchronised()) {
             size = 0;
@@ -87,6 +90,10 @@ public final class ProgressTracker {
     /** Returns the age of the watermark, and what keeps it from advancing. */
     public RingProgress progress(final long nowNs) {
         final long lagNs = Math.max(0, nowNs - watermarkNs);
+        final int recovered = receiveWindow.aru() - ring.firstSeq();
+        if (ring.state() == RingState.RECOVERY && (recovered > 0 || unrecovered > 0)) {
+            return new RingProgress(lagNs / 1_000_000, Obstacle.RECOVERY, 0, recovered, unrecovered);
+        }
         final Obstacle obstacle;
         if (ring.state() != RingState.OPERATIONAL) {
             obstacle = Obstacle.MEMBERSHIP;
