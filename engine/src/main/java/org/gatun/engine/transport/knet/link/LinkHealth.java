@@ -63,6 +63,8 @@ public final class LinkHealth {
     /** libknet checks for timeouts with this period, so it may keep a link up for this much longer. */
     private static final long LIBKNET_TICK_NS = 200_000_000L;
 
+    private static final long NEVER = Long.MIN_VALUE;
+
     private static final long NANOS_PER_MS = 1_000_000;
     private static final long NANOS_PER_US = 1_000;
 
@@ -86,6 +88,12 @@ public final class LinkHealth {
     private long pongNs;
     /** The last pong while the link was up. */
     private long upPongNs;
+    /** The last pong or session offer. */
+    private long answeredNs;
+    /** The first answer after the last outage of a link that had been up, or {@link #NEVER}. */
+    private long repairedNs = NEVER;
+    /** Whether the link was last lost soon after an earlier outage. It is then damped as in libknet, whatever the pacing. */
+    private boolean isFlapping;
 
     /** One bit for each of the last pings since the link came up, the latest lowest; set while a pong is missing. */
     private long unanswered;
@@ -173,10 +181,16 @@ public final class LinkHealth {
 
     /**
      * Sets the pacing. A member whose pongs are late gets no extra pings: some of those would return in time by chance, and
-     * keep a node in the ring that slows all others.
+     * keep a node in the ring that slows all others. So would a flapping link that came up at once.
      */
-    void setPacing(final Pacing pacing) {
-        this.pacing = pacing == Pacing.MEMBER && latePongs != 0 ? Pacing.IMMEDIATE : pacing;
+    void setPacing(final Pacing wanted) {
+        if (wanted == Pacing.LIBKNET || wanted == Pacing.NORMAL) {
+            pacing = wanted;
+        } else if (isFlapping) {
+            pacing = Pacing.NORMAL;
+        } else {
+            pacing = latePongs != 0 ? Pacing.IMMEDIATE : wanted;
+        }
     }
 
     /**
@@ -290,6 +304,12 @@ public final class LinkHealth {
         }
     }
 
+    /** Records that another process answers. The outages of its predecessor say nothing about the network. */
+    void onNewProcess() {
+        repairedNs = NEVER;
+        isFlapping = false;
+    }
+
     /** Takes down a link that is up. It then needs as many pongs as a new one. */
     void restart() {
         downs++;
@@ -324,6 +344,7 @@ public final class LinkHealth {
         acknowledgedPingNs = sentNs;
         // A late pong clears the bit of a later ping, which keeps the count right.
         unanswered &= unanswered - 1;
+        onAnswer(nowNs);
         pongNs = nowNs;
         final long rttNs = nowNs - sentNs;
         latePongs = (latePongs << 1 | (rttNs > timeoutNs ? 1 : 0)) & 0xffff;
@@ -350,6 +371,16 @@ public final class LinkHealth {
         return true;
     }
 
+    /** Records a pong or a session offer. Either shows that the network works, even if a clone has taken over the session. */
+    public void onAnswer(final long nowNs) {
+        if (Math.min(nowNs - pongNs, nowNs - answeredNs) > timeoutNs + LIBKNET_TICK_NS) {
+            repairedNs = state == State.STARTING ? NEVER : nowNs;
+            // The backoff of the timeout would let the pongs of several brief returns add up.
+            pongs = isFlapping && state == State.DOWN && intervalNs < timeoutNs ? 0 : pongs;
+        }
+        answeredNs = nowNs;
+    }
+
     /** Extends the running link timeout by the length of a pause in which this node sent no pings. */
     void skip(final long pauseNs, final long nowNs) {
         pongNs = nowNs - Math.max(0, nowNs - pongNs - pauseNs);
@@ -358,8 +389,12 @@ public final class LinkHealth {
     /** Applies the timeouts. Pongs that were counted towards bringing the link up expire too. */
     void checkTimeout(final long nowNs) {
         if (pongs > 0 && downNs(nowNs) - nowNs <= 0) {
-            downs += isUp() ? 1 : 0;
-            upPongNs = isUp() ? pongNs : upPongNs;
+            if (isUp()) {
+                downs++;
+                upPongNs = pongNs;
+                // By default that is the token timeout, in which libknet's link would only just have come up.
+                isFlapping = repairedNs != NEVER && pongNs - repairedNs < 2 * timeoutNs;
+            }
             state = State.DOWN;
             pongs = 0;
             backoffStartNs = nowNs;

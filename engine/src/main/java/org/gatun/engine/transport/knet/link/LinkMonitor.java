@@ -237,6 +237,7 @@ public final class LinkMonitor {
             // Each process has its own sequence numbers: do not drop its messages as duplicates or mix up their
             // fragments.
             link.peer.window.restart();
+            link.health.onNewProcess();
         }
         link.peer.usesLibknet = KnetFrame.instance(ping) == KnetFrame.NO_INSTANCE;
         link.peer.onPing(sequence, ping[KnetFrame.TIMED]);

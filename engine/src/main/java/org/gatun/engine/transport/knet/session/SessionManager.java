@@ -305,6 +305,7 @@ public final class SessionManager {
 
     private void onOffer(final PeerSession session, final PeerLink link, final byte[] offer) {
         link.rtt.onEcho(KnetFrame.getLong(offer, KnetFrame.TIME), clock.nowNs());
+        link.health.onAnswer(clock.nowNs());
         handshaker.onOffer(session, offer);
         if (KnetFrame.isHeartbeat(offer)) {
             link.health.onPingDeferred(KnetFrame.getLong(offer, KnetFrame.TIME));
