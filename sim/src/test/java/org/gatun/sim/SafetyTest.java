@@ -250,12 +250,12 @@ final class SafetyTest {
             plan.tokenMs = 1000;
             plan.tokenGrows = false;
             final SafetyHistory history = checkedHistory(play(plan, faults));
-            // Half of the consensus timeout, which the fencing deadline would allow.
-            final long limitMs = history.startMs() + 8000 + 600;
-            assertTrue(
-                    history.quorums.stream()
-                            .anyMatch(quorum -> quorum.node() == 1 && !quorum.quorate() && quorum.timeMs() < limitMs),
-                    history::toString);
+            // The consensus timeout, and the time to form a ring.
+            final long limitMs = history.startMs() + 8000 + 1200 + 50;
+            final SafetyHistory.Quorum last = history.quorumAt(1, limitMs);
+            final boolean hasMerged =
+                    last.ringSeq() > history.initial.getFirst().ringSeq();
+            assertTrue(!last.quorate() || hasMerged, history::toString);
         }
     }
 

@@ -68,6 +68,15 @@ class WatchdogFencingTest {
         }
     }
 
+    /** A node that resumes keeps its quorum until it has merged. With sbd, no pause of that length ends without a reset. */
+    @Test
+    void shouldFailOverWithoutOverlapAfterEngineIsPausedUntilItsExclusion() throws IOException {
+        cluster.assertSafeFailover(
+                "paused-engine",
+                GATUN,
+                victim -> victim.run("kill -STOP $engine_pid; (sleep 68; kill -CONT $engine_pid) & true"));
+    }
+
     @Test
     void shouldFailOverWithoutOverlapAfterEngineIsKilled() throws IOException {
         cluster.assertSafeFailover("killed-engine", GATUN, victim -> victim.run("kill -KILL $engine_pid"));

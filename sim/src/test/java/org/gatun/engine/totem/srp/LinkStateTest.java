@@ -638,7 +638,7 @@ final class LinkStateTest {
         "1, true, true",
         "2, true, true"
     })
-    void shouldDropQuorumAtOnceOnResumingAfterAnEviction(
+    void shouldDropQuorumSoonOnResumingAfterAnEvictionIfItCannotMerge(
             final int paused, final boolean timersFirst, final boolean mixed) {
         try (ScriptedRing cluster = new ScriptedRing(4, new RingSettings())) {
             if (mixed) {
@@ -652,7 +652,9 @@ final class LinkStateTest {
             cluster.loss = hop -> hop.from() == paused || hop.to().id == paused;
             cluster.node(paused).resume(timersFirst);
             cluster.runUntil(
-                    "a ring of one", 2 * SLACK_MS, all -> all.node(paused).operational(paused));
+                    "a ring of one",
+                    cluster.node(1).parameters.consensus() + 2 * SLACK_MS,
+                    all -> all.node(paused).operational(paused));
             cluster.loss = hop -> false;
             awaitOneRing(cluster, 1500);
         }

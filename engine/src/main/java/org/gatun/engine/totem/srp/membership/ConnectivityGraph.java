@@ -339,11 +339,6 @@ final class ConnectivityGraph {
                 && !reports(vertex, me, MEMBER);
     }
 
-    /** Returns true if the ring that the node has installed has a majority of the votes. */
-    boolean isInMajorityRing(final int nodeId) {
-        return isMajority(ringOf[nodes.indexOf(nodeId)]);
-    }
-
     /** Returns the ids of this node's clique, as if no ring had to be kept, separated by spaces. */
     String bestRing() {
         final StringJoiner text = new StringJoiner(" ");

@@ -202,7 +202,9 @@ public final class JoinHandler {
     private void processByLinkState(final int from, final long nowNs) {
         if (join.leave || join.withdraws()) {
             if (from != ring.myId && proposal.procList().contains(from) && detector.onLeave(from)) {
-                if (!join.leave) {
+                if (join.leave) {
+                    linkState.onCandidatesChanged(nowNs);
+                } else {
                     linkState.onWithdrawal(nowNs);
                 }
                 membership.applyExclusions(GatherReason.MERGE_DURING_JOIN, nowNs);

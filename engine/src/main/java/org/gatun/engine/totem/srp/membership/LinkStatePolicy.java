@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
@@ -144,6 +145,21 @@ final class LinkStatePolicy {
     /** Called when another node has been added to the gather. */
     void onGatherGrown(final long nowNs) {
         gatherGrewNs = nowNs;
+        onCandidatesChanged(nowNs);
+    }
+
+    /**
+     * Called when a node has joined or left the gather. C corosync then restarts its consensus timeout, and so keeps a paused
+     * member for longer. So does this node, unless the nodes that it does not hear could be quorate meanwhile.
+     */
+    void onCandidatesChanged(final long nowNs) {
+        final int[] silent = ring.parameters().votes().keySet().stream()
+                .mapToInt(Integer::intValue)
+                .filter(nodeId -> nodeId != ring.myId && detector.sinceJoinNs(nodeId, nowNs) >= detector.silenceNs())
+                .toArray();
+        if (ring.state() == RingState.GATHER && ring.quorumRule().apply(silent) == QuorumRule.Outcome.LOST) {
+            detector.restartConsensus(nowNs);
+        }
     }
 
     /** Called with the failed lists of a peer and of this node. Only probes can report a departure that it has missed. */
@@ -255,16 +271,18 @@ final class LinkStatePolicy {
         excluded.clear();
         reportedExits.clear();
         final boolean hasWaited = nowNs - gatherGrewNs >= detector.consensusNs();
+        // The queued probes report this node's silence, which has just ended.
+        final boolean hasJustResumed = ring.pauseDetector.hasResumedWithin(detector.silenceNs(), nowNs);
         final boolean isOutOfTime = deadline.expiresSoonInMinority(nowNs);
         for (int i = 0; i < candidates.size(); i++) {
             final int nodeId = candidates.get(i);
-
             final boolean unwanted = ring.members().contains(nodeId)
                     ? hasMovedOnForGood(nodeId, nowNs)
                     : (hasWaited || excludedByPeers.contains(nodeId)) && !canJoinNextRing(nodeId);
             final boolean isChangingMembership = ring.state() != RingState.OPERATIONAL;
             final boolean isTooLate = isChangingMembership && isOutOfTime && !graph.isInNextRing(nodeId);
-            if (unwanted || isTooLate || isSeparatedDuringChange(nodeId, nowNs)) {
+            final boolean mayMerge = hasJustResumed && ring.members().contains(nodeId);
+            if (isTooLate || (!mayMerge && (unwanted || isSeparatedDuringChange(nodeId, nowNs)))) {
                 excluded.add(nodeId);
             } else if (graph.hasExited(nodeId)) {
                 reportedExits.add(nodeId);
@@ -299,7 +317,7 @@ final class LinkStatePolicy {
         final boolean hadTimeToMerge =
                 nowNs - unmergeableSinceNs.computeIfAbsent(member, _ -> nowNs) >= detector.silenceNs()
                         && ring.state() != RingState.RECOVERY;
-        return hadTimeToMerge || graph.hasLossTimeout(member) || graph.isInMajorityRing(member);
+        return hadTimeToMerge || graph.hasLossTimeout(member);
     }
 
     /** Returns the time until the next timeout of the detector expires, but at most one probe interval. */

@@ -90,6 +90,8 @@ public final class FailureDetector {
     private byte[] commitments = {};
 
     private long timeoutsStartNs;
+    /** The limit of {@link #restartConsensus}. */
+    private long latestStartNs;
     /** True once a pause of this process has postponed the running failure detection timeouts. */
     private boolean deferred;
 
@@ -119,7 +121,16 @@ public final class FailureDetector {
     /** Restarts the failure detection timeouts of all peers from the given time. */
     public void startTimeouts(final long startNs) {
         timeoutsStartNs = startNs;
+        latestStartNs = startNs + consensusNs();
         deferred = false;
+    }
+
+    /** Leaves each peer one consensus timeout from now, but postpones the timeouts by at most that much in all. */
+    public void restartConsensus(final long nowNs) {
+        final long startNs = nowNs - timeoutNs() + consensusNs();
+        if (!hasTimeoutElapsed(nowNs)) {
+            timeoutsStartNs += Math.max(0, Math.min(startNs - timeoutsStartNs, latestStartNs - timeoutsStartNs));
+        }
     }
 
     /**

@@ -8,10 +8,14 @@ public final class PauseDetector {
     /** Number of ticks per token timeout, as in C corosync. */
     private static final int TICKS = 5;
 
+    private static final long NEVER = Long.MIN_VALUE;
+
     private final RingContext ring;
     private long tickNs;
     /** Length of the pause detected by the last tick, or 0 if that tick was on time. */
     private long detectedPauseNs;
+    /** When the last pause of at least a consensus timeout ended. */
+    private long resumedNs = NEVER;
 
     PauseDetector(final RingContext ring) {
         this.ring = ring;
@@ -40,12 +44,18 @@ public final class PauseDetector {
         return ifAboveThreshold(Math.max(nowNs - tickNs, detectedPauseNs));
     }
 
+    /** Returns whether a pause of at least a consensus timeout has ended within the given time. */
+    public boolean hasResumedWithin(final long durationNs, final long nowNs) {
+        return nowNs - tickNs >= ring.detector.consensusNs() || (resumedNs != NEVER && nowNs - resumedNs < durationNs);
+    }
+
     private long ifAboveThreshold(final long ns) {
         return ns > ring.halfTokenNs() ? ns : 0;
     }
 
     /** Restarts the measurement from now. A pause that a tick has already detected is kept. */
     public void restart(final long nowNs) {
+        resumedNs = nowNs - tickNs >= ring.detector.consensusNs() ? nowNs : resumedNs;
         tickNs = nowNs;
     }
 
