@@ -4,7 +4,8 @@
  * for messages, and reads either of them at any time.
  *
  * The node reports the loss of quorum to the client. It passes the write on when the client has read that report, and
- * reports the quorum of the merged ring when the client has read the write.
+ * reports the quorum of the merged ring when the client has read the write. Instead of waiting any longer, it may close both
+ * connections. The client can then still read the events that it has been sent.
  *
  * Checked:
  *   kept     if the client reads its write while it believes in the quorum, the majority has delivered the write
@@ -12,7 +13,7 @@
  *
  * -DBUG_RELEASE_AT_ONCE  the node does not wait until the client has read the report
  * -DBUG_QUORUM_AT_ONCE   it does not wait until the client has read the write
- * -DTIMEOUT              it may stop waiting, as it does after token + consensus. The write can then be lost.
+ * -DBUG_STAY_CONNECTED   it stops waiting, but keeps the connections
  *
  * -DRESEND is the rejected alternative: the node merges at once, and sends the write again unless the commit token shows
  * that a member has delivered it. That is correct if there is only the majority (-DSTRAGGLERS=0). But if only a node
@@ -30,10 +31,10 @@ byte atMajority;            /* how often the nodes that evicted this one have de
 byte atStraggler;           /* the same for a node that was cut off from both */
 hidden byte kept, once;
 
-#ifdef TIMEOUT
+#ifdef BUG_STAY_CONNECTED
 #define AWAIT_READ(events) skip
 #else
-#define AWAIT_READ(events) empty(events)
+#define AWAIT_READ(events) if :: empty(events) :: goto disconnected fi
 #endif
 
 active proctype Node() {
@@ -58,7 +59,9 @@ active proctype Node() {
 #ifndef BUG_QUORUM_AT_ONCE
     AWAIT_READ(messageEvents);
 #endif
-    quorumEvents ! true
+    quorumEvents ! true;
+disconnected:
+    skip
 #endif
 }
 

@@ -126,7 +126,7 @@ final class SpinModelTest {
         "uniform,     -DFFSPLIT -DMERGES -DN=2 -DNO_EXCUSE, latest",
         "late,        -DBUG_RELEASE_AT_ONCE,                      kept",
         "late,        -DBUG_QUORUM_AT_ONCE,                       kept",
-        "late,        -DTIMEOUT,                                  kept",
+        "late,        -DBUG_STAY_CONNECTED,                       kept",
         "late,        -DRESEND,                                   kept",
         "late,        -DRESEND -DRESEND_FOR_MAJORITY,             once",
         "lease,       -DBUG_COUNT_FROM_REPLY,                     margin",

@@ -6,8 +6,10 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.gatun.engine.config.model.TotemTunables;
 import org.gatun.engine.log.Loggers;
 import org.gatun.ipc.server.ClientSession;
@@ -29,7 +31,7 @@ import org.slf4j.Logger;
  * </pre>
  *
  * A process may never read one of its connections. So each of the first two rules waits for at most token +
- * consensus. The model is {@code src/test/spin/late.pml}. Does not
+ * consensus. If the next event would break the invariant, the process is then disconnected. The model is {@code src/test/spin/late.pml}. Does not
  * allocate while the node has quorum and no event waits. Confined to the ring thread.
  */
 public final class EventSequencer {
@@ -180,14 +182,12 @@ public final class EventSequencer {
     /** Returns whether an event may be sent now, and if so records that it is. */
     private boolean admit(
             final int pid, final Client client, final Kind kind, final boolean isContested, final boolean isOverdue) {
-        if ((kind == Kind.MESSAGE && client.mayHaveUnreadQuorum && hasUnread(pid, Service::reportsQuorum))
-                || (!isContested && client.mayHaveUnreadContested && hasUnread(pid, Service::deliversMessages))) {
-            if (!isOverdue) {
-                return false;
-            }
-            LOGGER.warn(
-                    "A client has not read its events since this node was cut off, and may misjudge its last writes: pid={}",
-                    pid);
+        final boolean awaitsQuorumRead =
+                kind == Kind.MESSAGE && client.mayHaveUnreadQuorum && hasUnread(pid, Service::reportsQuorum);
+        final boolean awaitsContestedRead =
+                !isContested && client.mayHaveUnreadContested && hasUnread(pid, Service::deliversMessages);
+        if ((awaitsQuorumRead || awaitsContestedRead) && !isOverdue) {
+            return false;
         }
         client.mayHaveUnreadQuorum = kind == Kind.QUORUM || (kind == Kind.VIEW && client.mayHaveUnreadQuorum);
         client.isTracking |= kind == Kind.QUORUM;
@@ -199,15 +199,41 @@ public final class EventSequencer {
     }
 
     private boolean hasUnread(final int pid, final Predicate<Service> services) {
-        return manager.dispatcher()
-                .sessionsOf(services)
-                .anyMatch(session -> session.pid() == pid && session.hasUnreadEvents());
+        return sessionsOf(pid, services).anyMatch(ClientSession::hasUnreadEvents);
+    }
+
+    private Stream<ClientSession> sessionsOf(final int pid, final Predicate<Service> services) {
+        return manager.dispatcher().sessionsOf(services).filter(session -> session.pid() == pid);
+    }
+
+    /**
+     * Disconnects an overdue process if it could read a contested message with quorum: one that it has not read yet, or one that
+     * would overtake the report of the loss. Its quorum connections end too, because it may have that message in hand.
+     *
+     * @param next the event that is about to be sent, or {@code null}
+     */
+    private void disconnectIfMisled(final int pid, final Client client, final Event next) {
+        final List<ClientSession> readers = sessionsOf(pid, Service::deliversMessages)
+                .filter(session -> manager.loaded().noneMatch(service -> service.carriesQuorum(session)))
+                .toList();
+        final boolean isMisled = next != null && next.isContested
+                ? readers.contains(next.session) && client.mayHaveUnreadQuorum && hasUnread(pid, Service::reportsQuorum)
+                : client.mayHaveUnreadContested && readers.stream().anyMatch(ClientSession::hasUnreadEvents);
+        if (isMisled) {
+            LOGGER.warn("Disconnecting a client that has not read its events since this node was cut off: pid={}", pid);
+            Stream.concat(readers.stream(), sessionsOf(pid, Service::reportsQuorum))
+                    .toList()
+                    .forEach(ClientSession::close);
+        }
     }
 
     private void poll() {
         clients.forEach((pid, client) -> {
             sendWaiting(pid, client, /* isFull= */ false);
             if (!areMessagesContested && client.waiting.isEmpty()) {
+                if (isOverdue(client)) {
+                    disconnectIfMisled(pid, client, null);
+                }
                 client.mayHaveUnreadContested &= hasUnread(pid, Service::deliversMessages) && !isOverdue(client);
             }
         });
@@ -222,7 +248,11 @@ public final class EventSequencer {
     private void sendWaiting(final int pid, final Client client, final boolean isFull) {
         final long nowNs = manager.timers.nowNs();
         for (Event event = client.waiting.peek(); event != null; event = client.waiting.peek()) {
-            if (!admit(pid, client, event.kind, event.isContested, isFull || isOverdue(client))) {
+            final boolean isOverdue = isFull || isOverdue(client);
+            if (isOverdue) {
+                disconnectIfMisled(pid, client, event);
+            }
+            if (!admit(pid, client, event.kind, event.isContested, isOverdue)) {
                 return;
             }
             client.waiting.remove();

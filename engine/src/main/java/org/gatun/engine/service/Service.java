@@ -82,6 +82,11 @@ public abstract class Service {
         return false;
     }
 
+    /** Returns whether a client is one of this service, and needs no other connection to judge the quorum of its messages. */
+    public boolean carriesQuorum(final ClientSession session) {
+        return false;
+    }
+
     /** Called if clients must see no further messages of this node until the quorum of the next ring has been reported. */
     public void deferEvents() {}
 

@@ -56,6 +56,11 @@ public final class SimClients implements ClientServer {
     /** The last quorum notification that the clients have read, or {@code null}. */
     private QuorumClient.Notification readQuorum;
 
+    /** The quorum connection of the group members, or {@code null} until they have one. */
+    private QuorumClient applicationQuorum;
+    /** Whether the engine has closed the connections of the group members, which therefore exit. */
+    private boolean isDisconnected;
+
     private boolean throttled;
     private boolean tracksQuorum;
     private int lastPid = 100;
@@ -155,6 +160,17 @@ public final class SimClients implements ClientServer {
         readQuorum = sentQuorum;
     }
 
+    /** Discards the events that the group members have not read. New ones replace them. */
+    void onApplicationDisconnected() {
+        isDisconnected = true;
+        if (unread != null) {
+            unread.clear();
+        }
+        readQuorum = null;
+        sentQuorum = null;
+        wake();
+    }
+
     /** Runs an action when the clients read a group event that has just been sent. */
     void read(final Runnable action) {
         if (unread == null) {
@@ -185,11 +201,21 @@ public final class SimClients implements ClientServer {
 
     private void serve(final long nowNs) {
         if (!tracksQuorum) {
-            tracksQuorum = new QuorumClient(host, SimSession.TOOLS_PID, this::onQuorum).track()
-                    && new QuorumClient(host, SimSession.APPLICATION_PID, this::onApplicationQuorum).track();
+            tracksQuorum = new QuorumClient(host, SimSession.TOOLS_PID, this::onQuorum).track();
             if (!tracksQuorum) {
                 return;
             }
+        }
+        if (isDisconnected) {
+            isDisconnected = false;
+            replaceAll();
+            applicationQuorum.disconnect();
+            applicationQuorum = null;
+            submitted = false;
+        }
+        if (applicationQuorum == null) {
+            applicationQuorum = new QuorumClient(host, SimSession.APPLICATION_PID, this::onApplicationQuorum);
+            applicationQuorum.track();
         }
         if (device == null && plan.device) {
             device = new SimQdevice(host);
@@ -300,6 +326,8 @@ public final class SimClients implements ClientServer {
         quorum = null;
         readQuorum = null;
         sentQuorum = null;
+        applicationQuorum = null;
+        isDisconnected = false;
         tracksQuorum = false;
         submitted = false;
     }

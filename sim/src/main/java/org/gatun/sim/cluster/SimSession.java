@@ -23,6 +23,7 @@ abstract class SimSession implements ClientSession {
     private final int pid;
     private Object attachment;
     private int lastError;
+    private boolean isClosed;
 
     SimSession(final SimHost host, final int serviceId, final int pid) {
         this.pid = pid;
@@ -87,13 +88,16 @@ abstract class SimSession implements ClientSession {
             final MemorySegment body,
             final long bodyOffset,
             final int bodyLength) {
+        if (isClosed) {
+            return;
+        }
         host.clients.onEvent();
         onEvent(head.asSlice(headOffset), bodyLength == 0 ? MemorySegment.NULL : body.asSlice(bodyOffset, bodyLength));
     }
 
     @Override
     public final boolean hasUnreadEvents() {
-        return pid() == APPLICATION_PID && host.clients.hasUnreadEvents(serviceId);
+        return pid() == APPLICATION_PID && !isClosed && host.clients.hasUnreadEvents(serviceId);
     }
 
     @Override
@@ -123,6 +127,10 @@ abstract class SimSession implements ClientSession {
 
     @Override
     public final void close() {
-        // The engine closes connections only when it stops.
+        // The engine closes other connections only when it stops.
+        if (pid == APPLICATION_PID) {
+            isClosed = true;
+            host.clients.onApplicationDisconnected();
+        }
     }
 }

@@ -13,7 +13,6 @@ import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
 import org.gatun.sim.safety.SafetyChecker;
 import org.gatun.sim.safety.SafetyHistory;
-import org.gatun.sim.safety.UniformDeliveryChecker;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,14 +184,12 @@ final class UnconfirmedMessagesTest {
                 history::toString);
     }
 
-    /** The documented limit: the engine waits for each of the two connections only so long. */
-    @Test
-    void shouldStopWaitingForAHungClient() {
+    /** The engine waits for each of the two connections only so long, and then closes them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLoseNoWriteOfAHungClient(final boolean readsQuorumFirst) {
         final ClusterPlan plan = new ClusterPlan(1, 3);
         final int lateMs = 3 * SafetyRun.describe(plan).exclusionMs();
-        assertEquals(
-                UniformDeliveryChecker.VIOLATION,
-                play(plan, lateClient(plan, lateMs, /* readsQuorumFirst= */ true))
-                        .cause());
+        assertNull(play(plan, lateClient(plan, lateMs, readsQuorumFirst)).failure());
     }
 }

@@ -167,6 +167,11 @@ public final class CpgService extends Service {
     }
 
     @Override
+    public boolean carriesQuorum(final ClientSession session) {
+        return session.attachment() instanceof final CpgConnection connection && connection.incarnation != 0;
+    }
+
+    @Override
     public void resumeEvents() {
         gate.open();
     }

@@ -2,6 +2,7 @@ package org.gatun.engine.service.cpg;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -168,9 +169,22 @@ final class ContestedMessagesTest {
     }
 
     @Test
-    void shouldStopWaitingAfterTokenAndConsensus() {
-        run(TIMEOUT_MS);
-        assertEquals(1, writer.events().size());
+    void shouldDisconnectAProcessThatIgnoresTheLossOfQuorumForTokenAndConsensus() {
+        run(TIMEOUT_MS - 100);
+        assertFalse(writer.session().isClosed());
+        run(100);
+        assertTrue(writer.session().isClosed() && quorum.isClosed());
+        assertFalse(withoutQuorum.session().isClosed() || library.session().isClosed() || bystander.isClosed());
+    }
+
+    @Test
+    void shouldDisconnectAProcessThatIgnoresTheContestedMessageForTokenAndConsensus() {
+        assertEquals(List.of(0), reports(quorum));
+        run(10);
+        run(TIMEOUT_MS - 100);
+        assertFalse(writer.session().isClosed());
+        run(100);
+        assertTrue(writer.session().isClosed() && quorum.isClosed());
     }
 
     @Test
@@ -203,6 +217,6 @@ final class ContestedMessagesTest {
             ring.run();
         }
         assertEquals(32, bulk.session().takeEvents().size());
-        assertFalse(writer.session().hasUnreadEvents());
+        assertFalse(writer.session().isClosed() || writer.session().hasUnreadEvents());
     }
 }
