@@ -24,6 +24,7 @@ import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Link choice and black hole detection in virtual time, as node 1 sees them. */
@@ -167,6 +168,32 @@ class LinkQualityTest {
         drops = datagram -> false;
         run(20_000);
         assertEquals(List.of(0), send(100));
+    }
+
+    /** The load is 800 kbit/s. */
+    @ParameterizedTest
+    @CsvSource({"500, 0", "1000, 0", "10000, 1"})
+    void shouldLeaveALossyLinkOnlyForOneThatCarriesTheLoad(final int spareKbits, final int link) {
+        start(TWO_LINKS);
+        final long[] idleAtNs = {0};
+        queueingNs = datagram -> {
+            if (datagram.link() == 0 || !isOutbound(datagram)) {
+                return 0;
+            }
+            idleAtNs[0] = Math.max(idleAtNs[0], cluster.nowNs()) + 8 * MS * datagram.bytes().length / spareKbits;
+            return idleAtNs[0] - cluster.nowNs();
+        };
+        for (int ms = 0; ms < 20_000; ms += 10) {
+            if (ms == 1000) {
+                drops = datagram ->
+                        datagram.link() == 0 && isOutbound(datagram) && datagram.bytes().length > 600 && chance(15);
+            }
+            one.knet.onRetransmit();
+            assertTrue(send(1000).getFirst() <= link, "ms=" + ms);
+            run(9);
+        }
+        assertEquals(1, statistic(0, "degraded"));
+        assertEquals(List.of(link), send(1000));
     }
 
     @Test

@@ -20,7 +20,7 @@ final class ControlBudget {
     private long nextTrainNs = Long.MIN_VALUE;
 
     /**
-     * Returns true if a {@link PathMigration} may send a train of {@link #BURST} challenges now. Trains have the same
+     * Returns true if a train of {@link #BURST} challenges or pings may be sent now. Trains have the same
      * packet rate as requests, but take none of their slots, which would delay handshakes by seconds in a large cluster.
      */
     boolean tryTrain(final long nowNs) {

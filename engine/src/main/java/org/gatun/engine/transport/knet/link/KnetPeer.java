@@ -138,6 +138,15 @@ public final class KnetPeer {
         return false;
     }
 
+    boolean hasDegradedLink() {
+        for (final PeerLink link : links) {
+            if (link != null && link.quality.isDegraded()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     int linksUp() {
         int up = 0;
         for (final PeerLink link : links) {
@@ -204,11 +213,11 @@ public final class KnetPeer {
         }
     }
 
-    /** Pings are short, so a link replaces another only if path MTU discovery has shown that it passes data too. */
+    /** Pings are short and few, so a link replaces another only if it is known to pass long packets, and enough of them. */
     private static boolean isBetter(final PeerLink link, final PeerLink other) {
-        return link.quality.isBetterThan(other.quality)
-                && !link.blackHole.isBlocked()
+        final boolean passesLongPackets = !link.blackHole.isBlocked()
                 && (link.mtu.isFixed() || link.mtu.length() > PathMtuDiscovery.DATAGRAM_MIN);
+        return link.quality.isBetterThan(other.quality) && passesLongPackets && link.capacity.suffices();
     }
 
     private void markLinksInUse() {

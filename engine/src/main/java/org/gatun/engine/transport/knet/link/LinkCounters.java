@@ -42,6 +42,11 @@ public final class LinkCounters {
         receivedBytes[kind.ordinal()] += bytes;
     }
 
+    /** Returns the bytes of data that were sent and received. */
+    long dataBytes() {
+        return sentBytes[Kind.DATA.ordinal()] + receivedBytes[Kind.DATA.ordinal()];
+    }
+
     public void clear() {
         for (final long[] counts : new long[][] {sent, sentBytes, errors, retries, received, receivedBytes}) {
             Arrays.fill(counts, 0);

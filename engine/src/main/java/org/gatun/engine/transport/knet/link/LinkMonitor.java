@@ -305,6 +305,10 @@ public final class LinkMonitor {
                     ? KnetFrame.getShort(pong, KnetFrame.PING_SEQUENCE)
                     : LinkSample.NO_COUNT;
             link.peer.measurement.onPong(link, sentNs, count, nowNs);
+            if (link.capacity.onPong(sentNs, link.quality.minRttNs(), nowNs)) {
+                table.selectLinks();
+                schedule(nowNs);
+            }
         } else {
             link.blackHole.onPong(sentNs);
             schedule(nowNs);

@@ -32,6 +32,7 @@ public final class LinkQualityMonitor {
 
     private final LinkTable table;
     private final ControlFrameSender control;
+    private final LinkCapacityMonitor capacities;
     private boolean hinted;
     private long nextHintNs = Long.MIN_VALUE;
     private long nextFullNs = Long.MIN_VALUE;
@@ -41,6 +42,7 @@ public final class LinkQualityMonitor {
     public LinkQualityMonitor(final LinkTable table, final ControlFrameSender control) {
         this.table = table;
         this.control = control;
+        capacities = new LinkCapacityMonitor(table, control);
     }
 
     /** Handles a hint from the ring. A hint that comes too soon after the last is deferred, not dropped. */
@@ -108,11 +110,12 @@ public final class LinkQualityMonitor {
         }
         final boolean recheck = nextRecheckNs <= nowNs;
         boolean anyDegraded = false;
+        boolean isAnyMeasured = false;
         nextNs = hinted ? nextHintNs : Long.MAX_VALUE;
         for (final KnetPeer peer : table.peers()) {
             if (recheck && losesFullPackets(peer)) {
                 peer.needsFullPings = true;
-            } else if (recheck && hasDegradedLink(peer, /* mustBeUp= */ true)) {
+            } else if (recheck && hasDegradedLinkUp(peer)) {
                 peer.measurement.start(peer.links, /* mustComplete= */ true, Length.SHORT, nowNs);
             } else if (hint && peer.linksUp() > 1) {
                 peer.measurement.start(peer.links, /* mustComplete= */ false, Length.SHORT, nowNs);
@@ -122,7 +125,8 @@ public final class LinkQualityMonitor {
                 peer.needsFullPings = false;
                 peer.measurement.start(peer.links, losesFullPackets(peer), Length.FULL, nowNs);
             }
-            anyDegraded |= hasDegradedLink(peer, /* mustBeUp= */ false);
+            anyDegraded |= peer.hasDegradedLink();
+            isAnyMeasured |= !peer.measurement.isIdle();
             nextNs = Math.min(nextNs, peer.measurement.nextDeadlineNs());
         }
         if (!anyDegraded) {
@@ -131,6 +135,11 @@ public final class LinkQualityMonitor {
             nextRecheckNs = nowNs + RECHECK_NS;
         }
         nextNs = Math.min(nextNs, nextRecheckNs);
+        if ((anyDegraded || isAnyMeasured) && table.hasChoiceOfLinks()) {
+            nextNs = Math.min(nextNs, capacities.sample(nowNs));
+        } else {
+            capacities.stop();
+        }
         return true;
     }
 
@@ -143,9 +152,9 @@ public final class LinkQualityMonitor {
         return false;
     }
 
-    private static boolean hasDegradedLink(final KnetPeer peer, final boolean mustBeUp) {
+    private static boolean hasDegradedLinkUp(final KnetPeer peer) {
         for (final PeerLink link : peer.links) {
-            if (link != null && link.quality.isDegraded() && (!mustBeUp || link.health.isUp())) {
+            if (link != null && link.quality.isDegraded() && link.health.isUp()) {
                 return true;
             }
         }
@@ -166,6 +175,7 @@ public final class LinkQualityMonitor {
         }
         if (action == LinkMeasurement.Action.RATE) {
             table.selectLinks();
+            capacities.measureSpares(peer, nowNs);
             for (final PeerLink link : peer.links) {
                 if (link != null && (changed & 1 << link.number()) != 0) {
                     log(link);

@@ -17,6 +17,7 @@ public final class PeerLink {
     public final LinkHealth health;
     public final PathMtuDiscovery mtu;
     public final LinkQuality quality = new LinkQuality();
+    final LinkCapacity capacity = new LinkCapacity();
     public final RttEstimator rtt = new RttEstimator();
     public final BlackHoleDetector blackHole = new BlackHoleDetector(new RetransmitTimer(this));
     public final LinkCounters counters = new LinkCounters();
