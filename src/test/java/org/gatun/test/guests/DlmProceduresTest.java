@@ -144,7 +144,13 @@ class DlmProceduresTest {
         stepWithOutage(5, () -> {
             cluster.stopLoad(node1, node2);
             runOnAll("systemctl stop dlm", node1, node2);
+            node2.run("busybox ip address del " + NEW_PREFIX + "2/24 dev eth0");
             node1.run(RELOAD);
+            final long startNs = System.nanoTime();
+            node1.run("systemctl start dlm; " + until("! pidof dlm_controld")
+                    + "; systemctl stop dlm; systemctl reset-failed");
+            node1.await("Refusing to let DLM start", startNs);
+            node2.run(ADD_NEW_ADDRESS);
             // "gatun status" reports this key, but also warns of the delays of an emulated guest.
             final String hasMoved = "corosync-cfgtool -s | grep -F " + NEW_PREFIX
                     + " && corosync-cmapctl -m stats stats.engine.pending_address_changes | grep '= $'";

@@ -419,6 +419,11 @@ public final class Engine implements EngineControl {
     }
 
     @Override
+    public String incompleteAddressChange() {
+        return live.incompleteAddressChange(statistics);
+    }
+
+    @Override
     public void onQuorumDeviceStart(final int pid) {
         arbiter.onDeviceStart(pid);
         live.onQuorumDeviceStart();

@@ -71,6 +71,7 @@ final class LiveConfiguration {
     private final RingTransport transport;
     private final BlockingTaskExecutor reader;
     private final ConfigFileMonitor fileMonitor;
+    private final AddressChangeMonitor addressChanges;
     private final Consumer<ConfigSummary> summaries;
     private final Supplier<ReloadRules.Conditions> conditions;
     private final JournalRecorder journal;
@@ -124,6 +125,9 @@ final class LiveConfiguration {
         this.conditions = conditions;
         this.journal = journal;
         this.fileMonitor = new ConfigFileMonitor(this::running, this::publishSummary);
+        // A node outside the ring returns with the addresses of its file, so DLM need not wait for it.
+        this.addressChanges =
+                new AddressChangeMonitor(() -> transport.pendingAddressChanges(ring::isMember), this::publishSummary);
         this.effective = new EffectiveConfig(keys.copy(), configuration.totem());
         if (totem().knet() != null) {
             updateKeyFingerprint();
@@ -143,6 +147,7 @@ final class LiveConfiguration {
         if (!changing) {
             final Map<Finding, String> findings = new HashMap<>(fileMonitor.findings());
             findings.put(Finding.REFUSED, refusal);
+            findings.put(Finding.MOVING, addressChanges.links());
             if (deviceKeysAtStart != null) {
                 findings.put(
                         Finding.DEVICE,
@@ -152,6 +157,21 @@ final class LiveConfiguration {
             }
             summaries.accept(ConfigSummary.of(keys, totem().nodes(), findings));
         }
+    }
+
+    /** See {@link EngineControl#incompleteAddressChange}. The statistics hold the summaries of the other members. */
+    String incompleteAddressChange(final StatisticsMap statistics) {
+        for (final int member : ring.members()) {
+            final ConfigValue summary = statistics.get(ConfigSummary.key(member));
+            final String links = member == totem().localNode().nodeId()
+                    ? transport.pendingAddressChanges(ring::isMember)
+                    : ConfigSummary.parse(summary == null ? "" : summary.plain())
+                            .finding(Finding.MOVING);
+            if (!links.isEmpty()) {
+                return "on node " + Integer.toUnsignedString(member) + ", " + links;
+            }
+        }
+        return "";
     }
 
     /** See {@link EngineControl#onQuorumDeviceStart}. */
@@ -183,7 +203,7 @@ final class LiveConfiguration {
 
     /** Creates the agents that keep the configuration current, with executors by name from {@code threads}. Call once. */
     List<Agent> agents(final Function<String, BlockingTaskExecutor> threads) {
-        final List<Agent> agents = new ArrayList<>();
+        final List<Agent> agents = new ArrayList<>(List.of(addressChanges));
         configuration.source().path().ifPresent(path -> {
             final ConfigFileMonitor.Reader files =
                     new ConfigFileMonitor.Reader(path, process.resolver(), process.followsPeers());

@@ -87,6 +87,11 @@ public interface EngineControl {
      */
     int[] successors();
 
+    /** Names a member that has not completed a change of addresses, and its links. Returns an empty string if there is none. */
+    default String incompleteAddressChange() {
+        return "";
+    }
+
     /** Performs the given phase of a crypto change. */
     void switchCrypto(CryptoPhase phase);
 

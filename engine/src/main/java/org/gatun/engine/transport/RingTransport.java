@@ -1,5 +1,6 @@
 package org.gatun.engine.transport;
 
+import java.util.function.IntPredicate;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.TransportControl;
@@ -112,8 +113,8 @@ public interface RingTransport extends TotemTransport, TransportControl, AutoClo
         return FIXED_ADDRESSES;
     }
 
-    /** Returns the links whose new addresses the peer has not confirmed, separated by commas. */
-    default String pendingAddressChanges() {
+    /** Returns the links to the selected nodes whose new addresses the peer has not confirmed, separated by commas. */
+    default String pendingAddressChanges(final IntPredicate nodeIds) {
         return "";
     }
 

@@ -28,6 +28,7 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     private final ArrayDeque<Consumer<Reload>> reloads = new ArrayDeque<>();
     private final Map<Integer, String> expectedExits = new HashMap<>();
     private int[] successors = {};
+    private String incompleteAddressChange = "";
     private long nowNs;
     private boolean isInMixedRing;
 
@@ -206,6 +207,15 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     /** Makes the node behave as if a reload had removed it, and left the given nodes. */
     public void removeInFavourOf(final int... nodeIds) {
         successors = nodeIds;
+    }
+
+    public void setIncompleteAddressChange(final String change) {
+        incompleteAddressChange = change;
+    }
+
+    @Override
+    public String incompleteAddressChange() {
+        return incompleteAddressChange;
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.gatun.engine.config.model.KnetLink;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.SessionSettings;
@@ -198,6 +199,11 @@ final class SimKnet extends SimTransport {
     @Override
     public void reconfigure(final TotemSettings settings) {
         protocol.reconfigure(settings);
+    }
+
+    @Override
+    public String pendingAddressChanges(final IntPredicate nodeIds) {
+        return protocol.pendingAddressChanges(nodeIds);
     }
 
     @Override

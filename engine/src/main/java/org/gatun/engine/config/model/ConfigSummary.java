@@ -53,6 +53,8 @@ public record ConfigSummary(Map<String, String> settings, Map<Finding, String> f
         DEVICE,
         /** If the file changes nodes or votes: the quorum and the members' votes, without and then with the device's vote. */
         VOTES,
+        /** The links to members whose change of addresses is incomplete. */
+        MOVING,
         /** The version that has replaced the files of the running engine. It may be the same. */
         INSTALLED;
 

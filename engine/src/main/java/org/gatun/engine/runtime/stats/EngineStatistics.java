@@ -38,7 +38,9 @@ public record EngineStatistics(StatisticsMap map) {
         u64("stats.engine.rx_dropped", transport::rxDropped);
         map.add(RejectedSources.KEY, () -> ConfigValue.ofString(transport.rejectedSources(System.nanoTime())));
         map.add("stats.engine.address_change_obstacle", () -> ConfigValue.ofString(transport.addressChangeObstacle()));
-        map.add("stats.engine.pending_address_changes", () -> ConfigValue.ofString(transport.pendingAddressChanges()));
+        map.add(
+                "stats.engine.pending_address_changes",
+                () -> ConfigValue.ofString(transport.pendingAddressChanges(_ -> true)));
         map.add("stats.engine.send_failures", () -> ConfigValue.ofString(transport.sendFailures()));
         u64("stats.engine.tx_dropped", transport::txDropped);
         map.add(

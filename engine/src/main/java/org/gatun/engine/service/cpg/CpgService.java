@@ -5,8 +5,10 @@ import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
+import org.gatun.engine.config.ReloadRules;
 import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.GroupRate;
@@ -45,6 +47,7 @@ public final class CpgService extends Service {
     private final RateLimiter notJoined = new RateLimiter();
     private final RateLimiter wrongLength = new RateLimiter();
     private final RateLimiter queueFull = new RateLimiter();
+    private final RateLimiter dlmRefused = new RateLimiter();
     private final RateLimiter bufferRejected = new RateLimiter();
     private final RateLimiter bufferTruncated = new RateLimiter();
     /** Staging buffer for messages copied from clients' zero-copy buffers. Allocated on the first zero-copy request. */
@@ -162,13 +165,13 @@ public final class CpgService extends Service {
     }
 
     @Override
-    public void deferEvents() {
-        gate.close();
+    public boolean carriesQuorum(final ClientSession session) {
+        return session.attachment() instanceof final CpgConnection connection && connection.incarnation != 0;
     }
 
     @Override
-    public boolean carriesQuorum(final ClientSession session) {
-        return session.attachment() instanceof final CpgConnection connection && connection.incarnation != 0;
+    public void deferEvents() {
+        gate.close();
     }
 
     @Override
@@ -229,6 +232,10 @@ public final class CpgService extends Service {
             return connection.state == CpgConnection.State.LEAVE_STARTED ? CsError.BUSY : CsError.EXIST;
         }
         final long name = request.offsetOf(CpgMessages.REQUEST_GROUP);
+        if (refusesDlm(Marshal.getCpgName(request.segment(), name))) {
+            // dlm_controld would repeat a join for ever after TRY_AGAIN.
+            return CsError.FAILED_OPERATION;
+        }
         final CsError error = sender.join(request.segment().asSlice(name, Marshal.CPG_NAME_LENGTH), pid, incarnation);
         if (error == CsError.OK) {
             final CpgGroup group = groups.intern(request, CpgMessages.REQUEST_GROUP);
@@ -237,6 +244,20 @@ public final class CpgService extends Service {
             exits.announce(connection);
         }
         return error;
+    }
+
+    /** DLM keeps the addresses that it finds at its start, and no reload may change them while it runs. */
+    private boolean refusesDlm(final byte[] groupName) {
+        final String name = new String(groupName, StandardCharsets.US_ASCII);
+        final boolean isDlm = name.equals(ReloadRules.DLM_GROUP) || name.equals(ReloadRules.DLM_GROUP + '\0');
+        final String change = isDlm ? context.control().incompleteAddressChange() : "";
+        if (!change.isEmpty() && dlmRefused.permits(context.timers().nowNs())) {
+            LOGGER.error(
+                    "Refusing to let DLM start, because an address change is incomplete: {}. Finish it: reload the new"
+                            + " file on all nodes, and repair the new network. Or cancel it: reload the old file",
+                    change);
+        }
+        return !change.isEmpty();
     }
 
     private static long incarnationOf(final MessageReader join) {

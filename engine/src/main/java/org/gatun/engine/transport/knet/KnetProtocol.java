@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
@@ -299,9 +300,9 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
     }
 
     /** See {@code RingTransport.pendingAddressChanges}. */
-    public String pendingAddressChanges() {
+    public String pendingAddressChanges(final IntPredicate nodeIds) {
         return table.links().stream()
-                .filter(link -> link.migration.isPending())
+                .filter(link -> link.migration.isPending() && nodeIds.test(link.peer.nodeId))
                 .map(link -> link.migration.describe())
                 .limit(PENDING_CHANGES_MAX)
                 .collect(Collectors.joining(", "));

@@ -144,7 +144,7 @@ final class AddressChangeTest {
         assertEquals("10.0.0.1 10.0.0.2", node(1).path(2));
         assertEquals("10.0.1.1 10.0.1.3", node(1).path(3));
         final String keys = "nodelist.node.0.ring0_addr and nodelist.node.1.ring0_addr";
-        assertEquals("link 0 to node 2 (10.0.1.1 -> 10.0.1.22)", node(1).knet.pendingAddressChanges());
+        assertEquals("link 0 to node 2 (10.0.1.1 -> 10.0.1.22)", node(1).knet.pendingAddressChanges(_ -> true));
         final List<String> warnings = log.takeIds("address-change-pending");
         assertEquals(4, warnings.size(), warnings::toString);
         assertTrue(
@@ -185,7 +185,8 @@ final class AddressChangeTest {
         run(withinMs);
         assertUses(OLD);
         assertEquals(6, log.takeIds("address-fallback").size());
-        nodes.forEach(node -> assertFalse(node.knet.pendingAddressChanges().isEmpty()));
+        nodes.forEach(
+                node -> assertFalse(node.knet.pendingAddressChanges(_ -> true).isEmpty()));
         run(200);
         startCounting();
         isLost = datagram -> false;
@@ -316,7 +317,7 @@ final class AddressChangeTest {
         start();
         node(1).assigned.remove(ip("10.0.1.1"));
         reloadAll(ONLY_FIRST);
-        assertEquals("link 0 to node 1 (10.0.0.2 -> 10.0.1.1)", node(2).knet.pendingAddressChanges());
+        assertEquals("link 0 to node 1 (10.0.0.2 -> 10.0.1.1)", node(2).knet.pendingAddressChanges(_ -> true));
         node(1).assigned.add(ip("10.0.1.1"));
         run(SETTLE_MS);
         assertSettledAt(ONLY_FIRST);
@@ -543,7 +544,7 @@ final class AddressChangeTest {
     private void assertSettledAt(final List<String> file) {
         assertUses(file);
         for (final Node node : nodes) {
-            assertEquals("", node.knet.pendingAddressChanges());
+            assertEquals("", node.knet.pendingAddressChanges(_ -> true));
             node.assigned.retainAll(Set.of(ip(file.get(node.id - 1))));
         }
         run(2500);

@@ -115,7 +115,7 @@ final class FrozenKnetFramesTest {
             node.knet.reconfigure(settings(node.id, 1));
         }
         cluster.run(5000);
-        assertEquals("", one.knet.pendingAddressChanges());
+        assertEquals("", one.knet.pendingAddressChanges(_ -> true));
         for (final Datagram datagram : wire) {
             final byte[] frame = open(datagram.bytes());
             if (isPing(frame) && frame[KnetFrame.TIMED] >= KnetFrame.QUALITY_PING) {
