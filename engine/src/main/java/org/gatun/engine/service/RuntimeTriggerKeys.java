@@ -54,6 +54,7 @@ final class RuntimeTriggerKeys implements AutoCloseable {
 
     private void add(final String key, final int events, final KeyChangeListener tracker) {
         config.put(key, NO);
+        config.commandKey(key);
         tracks.add(config.track(key, events, tracker));
     }
 

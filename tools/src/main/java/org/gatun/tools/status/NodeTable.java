@@ -76,9 +76,11 @@ public final class NodeTable {
         // A cell is as wide as "0.25 10%" or DEGRADED, so that the layout is stable.
         rows.add(ScreenRow.heading("%s  LINK%s", heading(), columns(to -> " %8s".formatted("TO " + id(to)))));
         for (final int from : nodes.keySet()) {
+            // Only the silence of a member is remarkable.
+            final String absent = state.members().contains(from) ? UNKNOWN : "?";
             for (final int number : matrix.numbers()) {
                 final String cells =
-                        columns(to -> " %8s".formatted(to == from ? "-" : cell(matrix.link(from, to, number))));
+                        columns(to -> " %8s".formatted(to == from ? "-" : cell(matrix.link(from, to, number), absent)));
                 rows.add(row(
                         from,
                         "%s  %4s%s"
@@ -90,11 +92,11 @@ public final class NodeTable {
         return rows;
     }
 
-    private static String cell(final Optional<LinkReport> link) {
+    private static String cell(final Optional<LinkReport> link, final String absent) {
         return link.map(known -> known.state() == LinkReport.State.UP
                         ? (millis(known.rttUs()) + ' ' + percent(known.lossPercent())).strip()
                         : known.state().name())
-                .orElse(UNKNOWN);
+                .orElse(absent);
     }
 
     private List<ScreenRow> symbols(final String gap) {

@@ -119,7 +119,7 @@ class TopViewTest {
         assertTrue(
                 text.contains("\n   1  a-node-with-a-long-name-1  local       0        - 0.25 10%     DOWN\n"), text);
         assertTrue(
-                text.contains("\n   3  a-node-with-a-long-name-3  MISSING     0  UNKNOWN  UNKNOWN        -\n"), text);
+                text.contains("\n   3  a-node-with-a-long-name-3  MISSING     0        ?        ?        -\n"), text);
         assertTrue(text.contains("\ng?         150      12k        2  1:77 2:78"), text);
         assertTrue(text.endsWith("  2:mailbox"), text);
         assertTrue(text.contains(" web?[2J "), text);

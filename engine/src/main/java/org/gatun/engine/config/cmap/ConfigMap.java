@@ -44,6 +44,11 @@ public final class ConfigMap {
             Pattern.compile("[a-zA-Z0-9._/:-]{" + KEY_LENGTH_MIN + ',' + KEY_LENGTH_MAX + '}');
     /** The total size in bytes beyond which clients cannot grow the map. Protects the engine's small heap. */
     private static final long CLIENTS_WEIGHT_MAX = 8L << 20;
+    /** The size to which each of {@link #ENGINE_SECTIONS} may grow even then, so that no program's keys lock out the rest. */
+    private static final long SECTION_WEIGHT_MAX = 512L << 10;
+
+    private static final List<String> ENGINE_SECTIONS =
+            List.of("cfg.", "logging.", "pload.", "quorum.", "replica.", "resources.", "runtime.", "totem.", "uidgid.");
     /** The estimated overhead in bytes per entry, in addition to its key and value. */
     private static final int ENTRY_WEIGHT = 200;
 
@@ -81,6 +86,7 @@ public final class ConfigMap {
     private final TreeMap<String, Object> entries = new TreeMap<>();
 
     private final Set<String> readOnly = new HashSet<>(READ_ONLY_KEYS);
+    private final Set<String> commands = new HashSet<>();
     /**
      * The active key subscriptions. The array is copy-on-write, so that a listener can subscribe or cancel while it is
      * being notified.
@@ -186,7 +192,18 @@ public final class ConfigMap {
             return CsError.ACCESS;
         }
         final long growth = weight(key, value) - weight(key, get(key));
-        return growth > 0 && weight + growth > CLIENTS_WEIGHT_MAX ? CsError.NO_MEMORY : set(key, value);
+        final boolean fits = growth <= 0 || weight + growth <= CLIENTS_WEIGHT_MAX;
+        return fits || commands.contains(key) || fitsSection(key, growth) ? set(key, value) : CsError.NO_MEMORY;
+    }
+
+    private boolean fitsSection(final String key, final long growth) {
+        final String section = key.substring(0, key.indexOf('.') + 1);
+        long free = ENGINE_SECTIONS.contains(section) ? SECTION_WEIGHT_MAX - growth : -1;
+        final KeyCursor cursor = iterate(section);
+        for (String other = cursor.next(); other != null && free >= 0; other = cursor.next()) {
+            free -= weight(other, get(other));
+        }
+        return free >= 0;
     }
 
     private static long weight(final String key, final ConfigValue value) {
@@ -301,6 +318,11 @@ public final class ConfigMap {
     /** Makes one key read-only for clients. */
     public void readOnlyKey(final String key) {
         readOnly.add(key);
+    }
+
+    /** Exempts a key through which tools command the engine from all size limits. */
+    public void commandKey(final String key) {
+        commands.add(key);
     }
 
     /** Returns whether clients may read the key but not change it. */

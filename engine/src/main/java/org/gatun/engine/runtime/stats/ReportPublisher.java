@@ -54,6 +54,7 @@ public final class ReportPublisher implements Agent, ReportExchange.Listener {
      * discards the reports that their senders will replace. Other values repeat the request.
      */
     public void track(final ConfigMap config, final Runnable request) {
+        config.commandKey(kind.requestKey());
         config.track(kind.requestKey(), ConfigMap.TRACK_ADD, (key, event, newValue, oldValue) -> {
             if (ConfigValue.ofU8(1).equals(newValue)) {
                 removeOutdated(System.nanoTime());

@@ -48,6 +48,11 @@ final class CmapConnection {
         return CsError.OK;
     }
 
+    /** Returns the number of open iterations and tracks. */
+    int handles() {
+        return iterations.size() + tracks.size();
+    }
+
     /** Returns a new handle that, in practice, is unique for this client. */
     long newHandle() {
         final long check = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);

@@ -38,6 +38,8 @@ public final class CmapService extends Service {
     private static final String DUMP_KEY_PREFIX = "runtime.blackbox.";
     /** Limit on iterations and tracks across all clients. Each uses memory, and every key change scans all tracks. */
     private static final int HANDLES_MAX = 8192;
+    /** The handles that each connection may hold besides, so that a tool works even if a program has taken the rest. */
+    private static final int OWN_HANDLES = 4;
 
     private final StatisticsMap statistics;
     private final UserQuota handles = new UserQuota(HANDLES_MAX);
@@ -113,12 +115,13 @@ public final class CmapService extends Service {
     public void disconnected(final ClientSession session) {
         final CmapConnection connection = connection(session);
         final int uid = session.uid();
+        final int shared = Math.max(0, connection.handles() - OWN_HANDLES);
         for (final CmapConnection.ClientTrack track : connection.tracks.values()) {
             track.recipient().cancel();
-            abandonedTracks.add(() -> close(track, uid));
+            abandonedTracks.add(track.unsubscribe());
         }
+        abandonedTracks.add(() -> handles.release(uid, shared));
         events.onDisconnected(session);
-        handles.release(uid, connection.iterations.size());
         connection.tracks.clear();
         connection.iterations.clear();
         closeAbandonedTracks();
@@ -193,7 +196,7 @@ public final class CmapService extends Service {
     }
 
     private void iterationInitialise(final ClientSession session, final MessageReader request) {
-        if (!handles.tryAcquire(session.uid(), 1)) {
+        if (!acquireHandle(session)) {
             replyHandle(session, CmapMessages.ITERATION_INITIALISE, 0, CsError.NO_MEMORY);
             return;
         }
@@ -223,13 +226,13 @@ public final class CmapService extends Service {
     private void iterationFinalise(final ClientSession session, final MessageReader request) {
         final boolean known = connection(session).iterations.remove(request.getLong(CmapMessages.HANDLE)) != null;
         if (known) {
-            handles.release(session.uid(), 1);
+            releaseHandle(session);
         }
         writer.replyStatus(session, CmapMessages.ITERATION_FINALISE, known ? CsError.OK : CsError.BAD_HANDLE);
     }
 
     private void trackAdd(final ClientSession session, final MessageReader request) {
-        if (!handles.tryAcquire(session.uid(), 1)) {
+        if (!acquireHandle(session)) {
             replyHandle(session, CmapMessages.TRACK_ADD, 0, CsError.NO_MEMORY);
             return;
         }
@@ -240,7 +243,7 @@ public final class CmapService extends Service {
         final boolean isValid = (flags & ~ConfigMap.TRACK_ALL) == 0;
         final Runnable unsubscribe = isValid ? connection.track(optionalKey(request), flags, listener) : null;
         if (unsubscribe == null) {
-            handles.release(session.uid(), 1);
+            releaseHandle(session);
             replyHandle(session, CmapMessages.TRACK_ADD, 0, isValid ? CsError.NOT_SUPPORTED : CsError.INVALID_PARAM);
         } else {
             final long handle = connection.newHandle();
@@ -254,7 +257,9 @@ public final class CmapService extends Service {
         if (track == null) {
             replyHandle(session, CmapMessages.TRACK_DELETE, 0, CsError.BAD_HANDLE);
         } else {
-            close(track, session.uid());
+            track.recipient().cancel();
+            track.unsubscribe().run();
+            releaseHandle(session);
             replyHandle(session, CmapMessages.TRACK_DELETE, track.recipient().instance, CsError.OK);
         }
     }
@@ -264,10 +269,16 @@ public final class CmapService extends Service {
         writer.replyStatus(session, CmapMessages.SET_CURRENT_MAP_RESPONSE, error);
     }
 
-    private void close(final CmapConnection.ClientTrack track, final int uid) {
-        track.recipient().cancel();
-        track.unsubscribe().run();
-        handles.release(uid, 1);
+    /** Called before a handle is added to its connection. */
+    private boolean acquireHandle(final ClientSession session) {
+        return connection(session).handles() < OWN_HANDLES || handles.tryAcquire(session.uid(), 1);
+    }
+
+    /** Called after a handle has been removed from its connection. */
+    private void releaseHandle(final ClientSession session) {
+        if (connection(session).handles() >= OWN_HANDLES) {
+            handles.release(session.uid(), 1);
+        }
     }
 
     private void replyHandle(final ClientSession session, final int id, final long handle, final CsError error) {

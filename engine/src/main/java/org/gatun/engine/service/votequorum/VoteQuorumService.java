@@ -33,6 +33,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     private static final Logger LOGGER = Loggers.get("VOTEQ");
     private static final long MS = 1_000_000L;
     private static final int STOP_PRIORITY = 2;
+    private static final String CANCEL_WAIT_FOR_ALL = "quorum.cancel_wait_for_all";
 
     private enum Recount {
         NOW,
@@ -126,6 +127,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         }) {
             config.readOnlyKey("quorum." + key);
         }
+        config.commandKey(CANCEL_WAIT_FOR_ALL);
         config.track("quorum.", ConfigMap.TRACK_ALL, (key, event, now, before) -> onKey(key, now));
         config.track("nodelist.", ConfigMap.TRACK_ALL, (key, event, now, before) -> reread());
         config.track(
@@ -174,7 +176,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     // ---- run-time configuration
 
     private void onKey(final String key, final ConfigValue now) {
-        if (!key.equals("quorum.cancel_wait_for_all")) {
+        if (!key.equals(CANCEL_WAIT_FOR_ALL)) {
             reread();
         } else if (now != null && now.type() == ConfigValueType.U8 && now.asInt() >= 1) {
             config.put(key, ConfigValue.ofU8(0));

@@ -237,6 +237,21 @@ class ConfigMapTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"client.", "quorum.", "runtime.blackbox."})
+    void shouldAcceptCommandsAndSettingsAfterAProgramHasFilledTheMap(final String prefix) {
+        final ConfigMap keys = new ConfigMap();
+        final ConfigValue one = ConfigValue.ofU8(1);
+        keys.commandKey("quorum.cancel_wait_for_all");
+        int count = 0;
+        while (count < 100_000 && keys.setByClient(prefix + count, one) == CsError.OK) {
+            count++;
+        }
+        assertTrue(count > 30_000 && count < 50_000, "keys: " + count);
+        assertEquals(CsError.OK, keys.setByClient("quorum.cancel_wait_for_all", one));
+        assertEquals(CsError.OK, keys.setByClient("logging.debug", ConfigValue.ofString("on")));
+    }
+
+    @ParameterizedTest
     @EnumSource(ConfigValueType.class)
     void shouldLookUpTypeByCode(final ConfigValueType type) {
         assertEquals(type, ConfigValueType.of(type.code()));

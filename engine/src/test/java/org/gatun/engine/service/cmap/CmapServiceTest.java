@@ -307,7 +307,7 @@ final class CmapServiceTest {
         while (error(track("test." + tracks, ALL, tracks)) == CsError.OK) {
             tracks++;
         }
-        assertEquals(8192, tracks);
+        assertEquals(8192 + 4, tracks);
         node.manager().dispatcher().disconnected(CmapService.ID, session);
         session = node.connect(CmapService.ID, 101);
         int cycles = 0;
@@ -321,6 +321,19 @@ final class CmapServiceTest {
         }
         assertEquals(tracks, again);
         assertTrue(cycles > 1, "cycles=" + cycles);
+    }
+
+    @Test
+    void shouldServeAToolWhileAProgramHoldsAllSharedHandles() {
+        while (error(track("test.", ALL, 0)) == CsError.OK) {
+            events();
+        }
+        session = node.connect(CmapService.ID, 101);
+        assertEquals(CsError.OK, set("test.a", ConfigValue.ofU8(1)));
+        for (int i = 0; i < 10; i++) {
+            assertEquals(1, iterate("test.").size());
+        }
+        assertEquals(CsError.OK, error(track("stats.", ALL, 1)));
     }
 
     @Test
