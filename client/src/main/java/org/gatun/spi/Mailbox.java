@@ -7,7 +7,7 @@ import org.gatun.Member;
 /**
  * A membership in a process group whose messages can go to a single member. A message for a member of the same node never
  * leaves that node. Any other travels in the ring, and only its addressee receives it. The messages from one member to another
- * arrive at most once and in order. They are lost only around a change of the ring or a disconnection.
+ * arrive at most once and in order. They are lost only around a change of the ring or a disconnection, or if a server is far behind.
  *
  * <p>A mailbox has its own connection and event thread, so no listener of the application can delay it. A process may have
  * several in one group. It needs a Gatun engine on its node. Thread-safe.

@@ -50,6 +50,11 @@ public interface ClientSession {
         return 0;
     }
 
+    /** Returns the memory of the overflow queue, as a share of that at which the client is evicted: 0 to 1. */
+    default double backlogShare() {
+        return 0;
+    }
+
     /** Returns the number of events that have been passed to the client since its statistics were last cleared. */
     default long dispatchedEvents() {
         return 0;

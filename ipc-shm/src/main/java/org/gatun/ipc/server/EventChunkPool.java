@@ -14,7 +14,7 @@ final class EventChunkPool {
     private static final int SIZES = Integer.numberOfTrailingZeros(MAX_CHUNK_SIZE / MIN_CHUNK_SIZE) + 1;
     private static final long RESERVE_BYTES = 4L * 1024 * 1024;
 
-    private final long limit;
+    final long limit;
     private final Chunk[] idle = new Chunk[SIZES];
     private long idleBytes;
     private long mappedBytes;

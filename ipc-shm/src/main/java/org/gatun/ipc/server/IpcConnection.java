@@ -163,6 +163,11 @@ public abstract class IpcConnection implements ClientSession {
     }
 
     @Override
+    public final double backlogShare() {
+        return (double) overflow.held() / Math.min(server.queueLimit, server.eventMemory.limit);
+    }
+
+    @Override
     public final int queued() {
         return overflow.count();
     }

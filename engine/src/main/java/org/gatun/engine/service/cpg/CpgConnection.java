@@ -31,6 +31,8 @@ final class CpgConnection {
 
     /** What a mailbox has added to overflow queues since it last waited; see {@link MailboxBackpressure}. */
     long queuedBytes;
+    /** The events that a mailbox had read when a sender last gave up waiting for it, or -1. */
+    long eventsWhenStuck = -1;
 
     boolean isFinalised;
     /** Whether {@link CpgEventGate} queues the events of this client. */

@@ -84,8 +84,9 @@ final class CpgMailboxes {
         final long data = request.offsetOf(MailboxMessages.SEND_DATA);
         if (request.getInt(MailboxMessages.SEND_NODE_ID) == context.localNodeId()) {
             beginEvent(MailboxMessages.MESSAGE_EVENT, context.localNodeId(), from.incarnation, length);
-            final CpgConnection addressee = deliver(from.group, to, request.segment(), data, length);
-            if (addressee != null) {
+            final CpgConnection addressee = localMailbox(from.group, to);
+            if (addressee != null && backpressure.admits(addressee)) {
+                addressee.session.event(event.segment(), 0, event.length(), request.segment(), data, length);
                 backpressure.onDelivered(from, addressee, event.length() + length);
             }
             return true;
@@ -128,7 +129,11 @@ final class CpgMailboxes {
                 group.traffic.record(
                         length, /* endsMessage= */ true, context.timers().nowNs());
                 beginEvent(MailboxMessages.MESSAGE_EVENT, nodeId, from, length);
-                deliver(group, message.getLong(TO), message.segment(), message.offsetOf(DATA), length);
+                final CpgConnection addressee = localMailbox(group, message.getLong(TO));
+                if (addressee != null && backpressure.admitsRemote(from, addressee, event.length() + length)) {
+                    addressee.session.event(
+                            event.segment(), 0, event.length(), message.segment(), message.offsetOf(DATA), length);
+                }
             }
             case EXIT -> {
                 beginEvent(MailboxMessages.EXIT_EVENT, nodeId, from, 0);
@@ -167,12 +172,10 @@ final class CpgMailboxes {
                 .putHeader(id, event.length() + length, CsError.OK);
     }
 
-    /** Passes the event that was begun to a local mailbox, and returns that, or {@code null} if there is none. */
-    private CpgConnection deliver(
-            final CpgGroup group, final long to, final MemorySegment data, final long offset, final int length) {
+    /** Returns the local mailbox with an incarnation, or {@code null} if there is none. */
+    private static CpgConnection localMailbox(final CpgGroup group, final long to) {
         for (final CpgConnection connection : group.connections) {
             if (connection.isMailbox && connection.receives() && to == connection.incarnation) {
-                connection.session.event(event.segment(), 0, event.length(), data, offset, length);
                 return connection;
             }
         }

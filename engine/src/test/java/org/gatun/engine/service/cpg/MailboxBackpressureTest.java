@@ -1,5 +1,6 @@
 package org.gatun.engine.service.cpg;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,6 +8,9 @@ import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.TestSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sender has just added a MiB to the overflow queue of its addressee, which then holds ten events. */
 final class MailboxBackpressureTest {
@@ -17,10 +21,14 @@ final class MailboxBackpressureTest {
     private final QueueingSession sender = new QueueingSession();
     private final QueueingSession addressee = new QueueingSession();
 
+    private final MailboxBackpressure backpressure = new MailboxBackpressure(timers);
+    private final CpgConnection server = new CpgConnection(addressee, 2, null);
+
     private static final class QueueingSession extends TestSession {
         int queued;
         long dispatched;
         boolean isSuspended;
+        double backlogShare;
 
         QueueingSession() {
             super(1);
@@ -34,6 +42,11 @@ final class MailboxBackpressureTest {
         @Override
         public int queued() {
             return queued;
+        }
+
+        @Override
+        public double backlogShare() {
+            return backlogShare;
         }
 
         @Override
@@ -55,8 +68,9 @@ final class MailboxBackpressureTest {
     @BeforeEach
     void fillQueue() {
         addressee.queued = 10;
-        new MailboxBackpressure(timers)
-                .onDelivered(new CpgConnection(sender, 1, null), new CpgConnection(addressee, 2, null), MIB);
+        server.isMailbox = true;
+        server.incarnation = -1;
+        backpressure.onDelivered(new CpgConnection(sender, 1, null), server, MIB);
     }
 
     @Test
@@ -87,6 +101,40 @@ final class MailboxBackpressureTest {
         addressee.dispatched = 1;
         pass(1);
         assertFalse(sender.isSuspended);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.05, false", "0.07, true"})
+    void shouldMakeEachSenderWaitBehindALongBacklog(final double backlogShare, final boolean waits) {
+        final QueueingSession other = new QueueingSession();
+        addressee.backlogShare = backlogShare;
+        backpressure.onDelivered(new CpgConnection(other, 3, null), server, 100);
+        assertEquals(waits, other.isSuspended);
+    }
+
+    @Test
+    void shouldDropOnlyTheExcessOfARemoteSenderBehindALongBacklog() {
+        assertTrue(backpressure.admitsRemote(7, server, 2 * MIB));
+        addressee.backlogShare = 0.1;
+        assertTrue(backpressure.admitsRemote(7, server, MIB));
+        assertFalse(backpressure.admitsRemote(7, server, 1));
+        assertTrue(backpressure.admitsRemote(8, server, MIB));
+        addressee.dispatched += 10;
+        pass(1);
+        assertTrue(backpressure.admitsRemote(7, server, MIB));
+    }
+
+    /** The server reads nothing, and is evicted at 256 MiB. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldBoundTheBacklogForAnyNumberOfSenders(final boolean areRemote) {
+        for (long from = 0; from < 1000; from++) {
+            final boolean isAdmitted =
+                    areRemote ? backpressure.admitsRemote(from, server, MIB) : backpressure.admits(server);
+            addressee.backlogShare += isAdmitted ? 1 / 256.0 : 0;
+            pass(10);
+        }
+        assertEquals(0.5, addressee.backlogShare);
     }
 
     private void pass(final long ms) {
