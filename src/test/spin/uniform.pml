@@ -3,6 +3,7 @@
  *
  * Each number is a message of any node, a skip, or unused, and any set of nodes receives its frame. Then any groups of
  * nodes recover, in any order and any number of times. In each recovery, any members install the ring and the others abort.
+ * A node that has freed a recovered frame keeps its message in either case.
  *
  * Checked:
  *   uniform  if a client gets a message while its node reports quorum, the nodes that deliver the message form a quorum,
@@ -44,7 +45,7 @@
  * interrupted. No recovery is aborted. Checked:
  *   latest    a node passes deferred events to its clients with quorum only in the first quorate ring after theirs, and only if
  *             it has delivered every message that any client has got with quorum. A message or ring is excused if
- *             any node that knew it has restarted.
+ *             any node that knew it has restarted. A ring of restarted nodes does not count unless it has a write.
  *   together  no node reports a loss of quorum in a merge if there has been no later quorate ring, and either its group and the
  *             restarted members are a quorum, or the other members of the first ring are not
  *
@@ -52,6 +53,7 @@
  * -DBUG_IGNORE_DEPARTED        or although the departed members can have delivered messages without it
  * -DBUG_IGNORE_RIVAL           or although a newcomer has other unconfirmed messages of the same ring
  * -DBUG_RESTART_NOT_A_CRASH    a restarted member counts as departed
+ * -DBUG_UNUSED_WITH_SURVIVOR   a restarted node also ignores a ring without a write that it shares with a survivor
  * -DNO_EXCUSE                  shows what a restart can lose, or a device that changes sides
  *
  * The rule for a quorum device holds here, but the engine does not use it: docs/PROTOCOL.md, 2.1, says why.
@@ -321,7 +323,7 @@ inline restart(i) {
 #endif
 
 /* The installers form a ring. Those of them that come from the first ring are its transitional members. */
-inline merge(isSynchronised, deviceVotes) {
+inline merge(isSynchronised, deviceVotes, hasWrite) {
     group = installers & remaining;
     unite();
     rivals = group; contested = 0;
@@ -379,7 +381,12 @@ inline merge(isSynchronised, deviceVotes) {
                     !hasLaterRing && IS_SUBSET(completed, held[n] | erased);
                 assert(latest)
             }
-            hasLaterRing = true; knowLater = knowLater | installers
+            present = (hasWrite || (installers & (knowFirst | knowLater)) -> installers : 0);
+            hasLaterRing = hasLaterRing || present;
+#ifdef BUG_UNUSED_WITH_SURVIVOR
+            present = present & (hasWrite -> installers : knowFirst);
+#endif
+            knowLater = knowLater | present
         :: else
         fi;
         for (n : 0 .. N - 1) { if :: HAS(installers, n) -> release(n) :: else fi }
@@ -412,11 +419,13 @@ active proctype Adversary() {
     :: atomic { seq == MAX ->
         choose(installers, BELOW(N));
         if
-        :: d_step { merge(true, 0) }
+        :: d_step { merge(true, 0, true) }
 #if DEVICE
-        :: d_step { merge(true, DEVICE) }
+        :: d_step { merge(true, DEVICE, true) }
+#else
+        :: d_step { merge(true, 0, false) }
 #endif
-        :: d_step { merge(false, 0) }
+        :: d_step { merge(false, 0, false) }
         fi }
 #else
     :: atomic { seq == MAX && remaining ->
@@ -426,6 +435,13 @@ active proctype Adversary() {
         :: select (node : 0 .. N - 1);
             if :: HAS(group, node) -> d_step { unite(); keep(node); group = 0 } :: else -> group = 0 fi;
             node = 0
+        /* A member frees one frame before it aborts. */
+        :: select (node : 0 .. N - 1); select (result : 0 .. MAX - 1);
+            d_step {
+                unite();
+                result = (HAS(group, node) -> united & BIT(result) : 0);
+                frames[node] = frames[node] | result; owed[node] = owed[node] | marks & result;
+                group = 0; node = 0; result = 0 }
         :: choose(installers, group);
             d_step {
                 unite();

@@ -115,6 +115,7 @@ final class SpinModelTest {
         "uniform,     -DMERGES -DMAX=2 -DBUG_IGNORE_DEPARTED,     latest",
         "uniform,     -DMERGES -DMAX=2 -DN=2 -DBUG_IGNORE_RIVAL,  latest",
         "uniform,     -DMERGES -DMAX=2 -DBUG_RESTART_NOT_A_CRASH, together",
+        "uniform,     -DMERGES -DMAX=2 -DBUG_UNUSED_WITH_SURVIVOR, latest",
         "uniform,     -DMERGES -DMAX=2 -DNO_EXCUSE,               latest",
         "uniform,     -DLMS -DBUG_MAJORITY_HOLDS, uniform",
         "uniform,     -DFFSPLIT -DMERGES -DN=2 -DBUG_TOO_FEW_HOLDERS, kept",

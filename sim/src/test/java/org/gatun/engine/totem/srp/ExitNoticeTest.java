@@ -105,6 +105,8 @@ final class ExitNoticeTest {
         NONE,
         /** Each is quorate alone, as after an administrator has lowered the expected votes. */
         QUORUM,
+        /** They also write, as they do in the last two cases. */
+        QUORUM_AND_WRITE,
         COMMON_RING,
         /** Only node 3 reports the quorum of their ring, and writes. It then restarts again. */
         COMMON_WRITE,
@@ -114,7 +116,7 @@ final class ExitNoticeTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldKeepTheQuorumUnlessARestartedMemberKnowsOfALaterOne(final Interlude interlude) {
+    void shouldKeepTheQuorumUnlessARestartedMemberKnowsOfALaterWrite(final Interlude interlude) {
         try (ScriptedRing cluster = quorateRing(3, new Majority(3, 0))) {
             final List<ScriptedNode> others = List.of(cluster.node(2), cluster.node(3));
             sendAfterCrashes(cluster, 2, 3);
@@ -133,7 +135,11 @@ final class ExitNoticeTest {
             cluster.run(10);
             for (final ScriptedNode node : others) {
                 if (interlude != Interlude.NONE && !shareRing) {
-                    node.ring.updateQuorumRule(new Majority(3, 0));
+                    node.ring.updateQuorumRule(new Majority(1, 0));
+                }
+                if (interlude.compareTo(Interlude.QUORUM) > 0 && !shareRing) {
+                    node.send(1);
+                    cluster.run(10);
                 }
                 if (interlude == Interlude.QUORUM_AND_RESTART) {
                     node.kill();
@@ -149,10 +155,38 @@ final class ExitNoticeTest {
             }
             cluster.loss = hop -> false;
             assertEquals(
-                    interlude == Interlude.QUORUM
+                    interlude == Interlude.QUORUM_AND_WRITE
                             || interlude == Interlude.COMMON_WRITE
                             || interlude == Interlude.QUORUM_WITHOUT_RING_ID_FILES,
                     reportsLossBefore(cluster, 1, 2, 3));
+        }
+    }
+
+    /** Nodes 1 and 2 each hold a write. Node 1's completes in a ring with the restarted node 3, without any further message. */
+    @Test
+    void shouldGiveUpTheQuorumIfARestartedMemberHasCompletedTheWriteOfAnother() {
+        try (ScriptedRing cluster = quorateRing(3, new Majority(3, 0))) {
+            cluster.node(1).send(5);
+            cluster.node(2).send(6);
+            cluster.run(10);
+            cluster.loss = hop -> true;
+            cluster.node(2).send(2);
+            sendAfterCrashes(cluster, 3);
+            cluster.node(1).pause();
+            cluster.loss = hop -> hop.from() == 1 || hop.to().id == 1;
+            cluster.node(3).start();
+            cluster.runUntil(
+                    "a ring of 2 and 3",
+                    2L * timeoutMs(cluster),
+                    all -> all.node(3).operational(2, 3));
+            cluster.node(3).ring.updateQuorumRule(new Majority(3, 0));
+            cluster.run(10);
+            cluster.node(2).kill();
+            cluster.run(3L * timeoutMs(cluster));
+            cluster.node(1).discardPending();
+            cluster.loss = hop -> false;
+            cluster.node(1).resumeTimersFirst();
+            assertTrue(reportsLossBefore(cluster, 1, 3));
         }
     }
 

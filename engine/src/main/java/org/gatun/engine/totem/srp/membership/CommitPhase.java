@@ -41,6 +41,8 @@ public final class CommitPhase {
     private long reportedSeq;
     /** See {@link CommitToken#quorateSeq}. */
     private long quorateSeq;
+    /** Whether a member of any ring of this node has known of a quorate ring. Its clients may complete writes without a message. */
+    private boolean hasMetQuorum;
 
     CommitPhase(
             final RingContext ring,
@@ -66,9 +68,16 @@ public final class CommitPhase {
         onQuorumRuleChanged();
     }
 
-    /** Called for each new rule, because a quorum device may cast its vote after the synchronisation. */
+    /**
+     * Called for each new rule, because a quorum device may cast its vote after the synchronisation. The rings of engines that
+     * have all just started count only from their first message: no write can have completed before that, so a majority that
+     * has restarted does not contest the writes of the survivors.
+     */
     public void onQuorumRuleChanged() {
-        if (ring.quorumRule().hasQuorumToLose()) {
+        final boolean marksWrites =
+                ring.usesReservations() && !ring.quorumRule().allowsDisjointQuorums();
+        final boolean knowsNoWrite = marksWrites && !hasMetQuorum && receiveWindow.uniformRingSeq() == 0;
+        if (ring.quorumRule().hasQuorumToLose() && !knowsNoWrite) {
             quorateSeq = Math.max(quorateSeq, reportedSeq);
         }
     }
@@ -130,6 +139,7 @@ public final class CommitPhase {
     /** Learns from the other members of the old ring that it was quorate, before this node recovers their messages. */
     private void learnOldQuorum() {
         for (int i = 0; i < token.members.size(); i++) {
+            hasMetQuorum |= token.quorateSeq[i] != 0 || token.unconfirmedSeq[i] != 0;
             if (oldRing.isOriginOf(token, i) && token.quorateSeq[i] == oldRing.seq()) {
                 quorateSeq = oldRing.seq();
             }
