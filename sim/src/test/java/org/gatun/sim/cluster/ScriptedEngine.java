@@ -134,6 +134,11 @@ final class ScriptedEngine extends SimEngine {
         }
 
         @Override
+        public boolean usesIpMulticast() {
+            return script.usesIpMulticast;
+        }
+
+        @Override
         public boolean isBackPressured() {
             return node.backPressured;
         }

@@ -48,6 +48,8 @@ public final class ScriptedRing implements AutoCloseable {
     public boolean recording = true;
     /** Whether nodes started from now on run a process group layer. */
     public boolean grouped;
+    /** Whether the transport claims to be {@code udp}. */
+    public boolean usesIpMulticast;
 
     /** The longest frame that the transport reports as fitting one datagram. */
     public int datagramLength = Integer.MAX_VALUE;

@@ -346,6 +346,16 @@ final class ReservationTest {
         }
     }
 
+    @Test
+    void shouldNotWaitForARecentSenderWhoseIpMulticastsAreLost() {
+        try (ScriptedRing cluster = ring(3)) {
+            cluster.usesIpMulticast = true;
+            takeTurns(cluster, 3, 1, 3);
+            cluster.loss = hop -> hop.from() == 3 && hop.type() == TotemHeader.MCAST;
+            assertTrue(wake(cluster, 1) <= PROMPT_MS);
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("directions")
     void shouldReserveNothingInAMixedRing(final int size, final int from, final int to) {
