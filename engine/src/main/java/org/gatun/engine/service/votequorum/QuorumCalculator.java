@@ -224,6 +224,21 @@ final class QuorumCalculator {
         return needsPlainMajority && present >= quorum && !mayLowerQuorum && !absentMayTie;
     }
 
+    /** Returns whether some nodes have more than half of the configured votes, and of those of all known nodes. */
+    boolean isMajorityOfAll(final int[] ids, final int configuredVotes) {
+        final Map<Integer, Long> votes = new HashMap<>();
+        for (final String node : QuorumSettings.nodePrefixes(config)) {
+            votes.put((int) config.getU32(node + "nodeid", 0), config.getU32(node + "quorum_votes", 1));
+        }
+        nodes.forEach(node -> votes.put(node.id, (long) node.votes));
+        final long present =
+                Arrays.stream(ids).mapToLong(id -> votes.getOrDefault(id, 0L)).sum();
+        return 2 * present
+                > Math.max(
+                        configuredVotes,
+                        votes.values().stream().mapToLong(Long::longValue).sum());
+    }
+
     /** Returns the result of the last recalculation. */
     VoteCount result() {
         return new VoteCount(ringId, quorate, totalVotes(), highestExpected(), quorum, deviceState());

@@ -2,6 +2,7 @@ package org.gatun.engine.service.votequorum;
 
 import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
+import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
@@ -17,6 +18,7 @@ import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.SyncService;
 import org.gatun.engine.service.votequorum.QuorumCalculator.Mode;
+import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
@@ -56,6 +58,10 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     /** Whether a reload has removed members, whose votes keep the expected votes up until they have left. */
     private boolean awaitsRemoval;
 
+    /** The result of the last count outside a synchronisation, and the members of its ring. */
+    private QuorumRule rule = QuorumRule.NONE;
+
+    private int[] ruleMembers = {};
     private boolean synchronising;
     private boolean processed;
     private boolean registerSent;
@@ -420,22 +426,20 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         synchronising = true;
         processed = false;
         registerSent = false;
+        final boolean someLeft = Arrays.stream(count.members).anyMatch(id -> !NodeIds.contains(members, id));
+        final int[] stayed = Arrays.stream(transitional)
+                .filter(id -> NodeIds.contains(ruleMembers, id))
+                .toArray();
+        if (isGatunOnly && stayed.length < members.length && mayHaveRival(stayed, members)) {
+            // Count as if those members had first formed a ring of their own, which ends their quorum.
+            setMembers(stayed);
+            count.recalculate(Mode.NO_DECREASE);
+        }
         count.areAllWaiting = true;
         if (members.length > 1) {
             count.us.set(VoteNode.FLAG_FIRST, /* on= */ false);
         }
-        boolean someLeft = false;
-        for (final int id : count.members) {
-            if (!NodeIds.contains(members, id)) {
-                someLeft = true;
-                final VoteNode node = count.find(id);
-                if (node != null) {
-                    node.state = VoteNode.DEAD;
-                }
-            }
-        }
-        count.previousMembers = count.members;
-        count.members = members;
+        setMembers(members);
         count.ringId = ring;
         if (count.isLastManStanding()
                 && ((members.length >= count.quorum && someLeft)
@@ -445,6 +449,36 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
             lastManStandingTimer.start(count.settings.lastManStandingWindowMs() * MS);
         }
         qdevice.onSyncInit();
+    }
+
+    private void setMembers(final int[] members) {
+        for (final int id : count.members) {
+            final VoteNode node = count.find(id);
+            if (node != null && !NodeIds.contains(members, id)) {
+                node.state = VoteNode.DEAD;
+            }
+        }
+        count.previousMembers = count.members;
+        count.members = members;
+    }
+
+    /**
+     * Returns whether a new ring must not inherit this node's quorum under {@code wait_for_all}, because another ring may
+     * inherit it too. Only a tie breaker or a lowered quorum allows that. Of two such rings, at most one has a majority of
+     * all votes, and at most one has members that have stayed together and are quorate by themselves. The other one yields.
+     */
+    private boolean mayHaveRival(final int[] stayed, final int[] members) {
+        final QuorumSettings settings = count.settings;
+        final boolean allowsMinority =
+                settings.tieBreaker().isOn() || settings.lastManStanding() || settings.allowDownscale();
+        final boolean inheritsQuorum = count.quorate && settings.waitForAll();
+        if (!allowsMinority || !inheritsQuorum || rule.apply(stayed) == QuorumRule.Outcome.UNCHANGED) {
+            return false;
+        }
+        final int[] departed = Arrays.stream(ruleMembers)
+                .filter(id -> !NodeIds.contains(stayed, id))
+                .toArray();
+        return !count.isMajorityOfAll(members, configuredVotes) || rule.apply(departed) == QuorumRule.Outcome.UNCHANGED;
     }
 
     @Override
@@ -502,7 +536,9 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     @Override
     public void onRecalculated() {
         if (!synchronising) {
-            context.updateQuorumRule(count.rule());
+            rule = count.rule();
+            ruleMembers = count.members;
+            context.updateQuorumRule(rule);
             context.control().votesCounted(count.result());
         }
     }

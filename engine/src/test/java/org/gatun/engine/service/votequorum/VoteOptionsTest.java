@@ -289,15 +289,12 @@ final class VoteOptionsTest {
                 .expect("no 5 5 2 3", 2, 3);
     }
 
-    /**
-     * The mirror image of the previous history is a known limit: node 3 keeps its quorum beside a
-     * possible majority. C corosync 3.1.7 does the same.
-     */
+    /** The mirror image of the previous history. With C corosync 3.1.7, node 3 keeps its quorum beside a possible majority. */
     @Test
-    void shouldGiveAMinorityTheQuorumThatCorosyncGivesItForTheHighestId() {
+    void shouldGiveAMinorityNoQuorumForTheHighestId() {
         final Map<String, ConfigValue> options =
                 Map.of("wait_for_all", on(), "auto_tie_breaker", on(), "auto_tie_breaker_node", text("highest"));
-        startCluster(5, options).ring(1, 2, 3).ring(4, 5).ring(3, 4).expect("yes 5 5 2 3", 3);
+        startCluster(5, options).ring(1, 2, 3).ring(4, 5).ring(3, 4).expect("no 5 5 2 3", 3);
     }
 
     @Test

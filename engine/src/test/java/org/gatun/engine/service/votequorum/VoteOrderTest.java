@@ -148,17 +148,35 @@ final class VoteOrderTest {
                 final Step step = history.steps().get(last);
                 play(gatun, step);
                 if (quorateRings(gatun, step) > 1) {
-                    final InMemoryQuorumCluster mixed = history.start();
-                    history.steps().subList(0, last).forEach(earlier -> play(mixed, earlier));
-                    restart(mixed, step);
-                    Arrays.stream(history.all()).forEach(id -> mixed.node(id).assumeMixedRing());
-                    mixed.wire().reorder(nodes -> inOrderOfCorosync(nodes, step));
-                    form(mixed, step);
-                    mixed.advance(step.thenMs());
-                    assertEquals(views(mixed, history.all()), views(gatun, history.all()), "seed " + seed);
+                    final InMemoryQuorumCluster direct = playAsCorosync(history, last, List.of());
+                    final List<int[]> before = last == 0
+                            ? List.of(history.all())
+                            : history.steps().get(last - 1).rings();
+                    final InMemoryQuorumCluster indirect =
+                            playAsCorosync(history, last, VoteSafetyTest.fragments(before, step.rings()));
+                    assertTrue(
+                            Arrays.stream(history.all())
+                                    .filter(gatun::isQuorate)
+                                    .allMatch(id -> direct.isQuorate(id) || indirect.isQuorate(id)),
+                            "seed " + seed);
                 }
             }
         }
+    }
+
+    /** Plays the last step by the rules of C corosync. Depending on its timing, the nodes first form intermediate rings. */
+    private static InMemoryQuorumCluster playAsCorosync(
+            final History history, final int last, final List<int[]> intermediate) {
+        final Step step = history.steps().get(last);
+        final InMemoryQuorumCluster mixed = history.start();
+        history.steps().subList(0, last).forEach(earlier -> play(mixed, earlier));
+        restart(mixed, step);
+        Arrays.stream(history.all()).forEach(id -> mixed.node(id).assumeMixedRing());
+        intermediate.forEach(mixed::ring);
+        mixed.wire().reorder(nodes -> inOrderOfCorosync(nodes, step));
+        form(mixed, step);
+        mixed.advance(step.thenMs());
+        return mixed;
     }
 
     @Test

@@ -74,6 +74,26 @@ final class VoteSafetyTest {
         assertTrue(quorateSteps > SEEDS * STEPS / 10, "too rarely quorate: " + quorateSteps);
     }
 
+    /** Nodes move straight from one ring into another, without the ring of their own that would end their quorum. */
+    @ParameterizedTest
+    @EnumSource(names = {"LOWEST", "HIGHEST"})
+    void shouldNeverHaveTwoQuoratePartitionsAfterDirectMoves(final Options options) {
+        for (int seed = 0; seed < 10 * SEEDS; seed++) {
+            final Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+            final int[] all = IntStream.rangeClosed(1, random.nextInt(3, 7)).toArray();
+            final InMemoryQuorumCluster ring =
+                    InMemoryQuorumCluster.of(all.length, options.map).start(all).ring(all);
+            for (int step = 0; step < 4; step++) {
+                final List<int[]> next = partitions(random, all.length);
+                next.forEach(ring::ring);
+                final long quorate = next.stream()
+                        .filter(ids -> Arrays.stream(ids).anyMatch(ring::isQuorate))
+                        .count();
+                assertTrue(quorate <= 1, "seed " + seed + ", step " + step);
+            }
+        }
+    }
+
     /** Asserts the safety properties and returns the number of quorate partitions, 0 or 1. */
     private static int assertSafe(final InMemoryQuorumCluster ring, final List<int[]> partitions, final String when) {
         int quorate = 0;
@@ -90,7 +110,7 @@ final class VoteSafetyTest {
     }
 
     /** Returns the fragments into which the partitions split before they merge into the next partitions. */
-    private static List<int[]> fragments(final List<int[]> partitions, final List<int[]> next) {
+    static List<int[]> fragments(final List<int[]> partitions, final List<int[]> next) {
         return partitions.stream()
                 .flatMap(partition -> next.stream()
                         .map(other -> Arrays.stream(partition)
