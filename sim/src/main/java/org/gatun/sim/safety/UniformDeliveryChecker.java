@@ -22,9 +22,12 @@ import org.gatun.sim.plan.ClusterPlan;
  * it. The rule applies to rings of Gatun nodes without {@code two_node} or a quorum device. A minority of a mixed ring counts
  * as mixed too, because C nodes do not tell it that it has been evicted.
  *
+ * <p>With {@code auto_tie_breaker}, half of the votes are a quorum of a quorate ring if they include its lowest member. In a ring
+ * with only half of the votes, that means all members. See GUARANTEES, "Ties".
+ *
  * <p>A node may also <em>carry</em> the last messages of a ring into the next quorate one, if it has never lost its quorum,
- * no member knows of a quorate ring in between, and it has all that any client has received with quorum. Its clients then
- * have the latest state. The last condition is waived if a member has crashed: it may have been the one that the quorum of
+ * no member knows of a quorate ring in between (other than an unused one of restarted engines), and it has all that any client has received with quorum. Its clients then
+ * have the latest state. The last condition is waived if a member has crashed before: it may have been the one that the quorum of
  * such a message had in common with the next. Not thread-safe.
  */
 public final class UniformDeliveryChecker {
@@ -38,8 +41,6 @@ public final class UniformDeliveryChecker {
     private static final class Client {
         private Ring ring = new Ring(RingId.NONE, List.of());
         private List<ProcessId> group = List.of();
-        /** The node that {@code auto_tie_breaker} prefers: the lowest of the last majority, or else of the first ring. */
-        private int tieBreaker;
     }
 
     private static final class Message {
@@ -55,24 +56,24 @@ public final class UniformDeliveryChecker {
         private long previousSeq;
 
         private List<ProcessId> group;
-        private int tieBreaker;
+        /** Whether the witness's engine has reported the ring as quorate. */
+        private boolean isOfQuorateRing;
+        /** Whether an engine that knew the ring had stopped by then. */
+        private boolean followsCrash;
     }
 
     private final ClusterPlan plan;
     private final Map<ProcessId, Client> clients = new HashMap<>();
     private final Map<MessageId, Message> messages = new LinkedHashMap<>();
     private final Set<RingId> mixedRings = new HashSet<>();
-    /** The sequence number of the last quorate ring of each engine that has stopped. */
+    /** The sequence numbers of the quorate rings of the engines that have stopped. */
     private final Set<Long> crashedRings = new HashSet<>();
     /** By node, the sequence numbers of the rings that its running engine has reported as quorate. */
     private final Map<Integer, TreeSet<Long>> quorateRings = new HashMap<>();
     /** For each quorate node, the last earlier quorate ring that a member of its ring knew; 0 after a loss of quorum. */
     private final Map<Integer, Long> previousRings = new HashMap<>();
-    /**
-     * For each running engine, the node that {@code auto_tie_breaker} prefers: the lowest of its last majority. A client
-     * that starts later in a smaller ring has not seen that majority.
-     */
-    private final Map<Integer, Integer> tieBreakers = new HashMap<>();
+    /** For each running engine, its first ring with a write or with such an engine. Only these engines know of quorate rings. */
+    private final Map<Integer, Long> usedSince = new HashMap<>();
 
     public UniformDeliveryChecker(final ClusterPlan plan) {
         this.plan = plan;
@@ -90,36 +91,31 @@ public final class UniformDeliveryChecker {
             mixedRings.add(ring);
         }
         member.ring = new Ring(ring, nodes);
-        if (margin(nodes) > 0) {
-            member.tieBreaker = Collections.min(nodes);
-        } else if (member.tieBreaker == 0) {
-            member.tieBreaker = tieBreakers.getOrDefault(client.nodeId(), Collections.min(nodes));
-        }
     }
 
     /** Records that a node reports the quorum state of a ring. */
     public void onQuorum(final int node, final RingId ring, final List<Integer> members, final boolean quorate) {
-        if (margin(members) > 0) {
-            tieBreakers.put(node, Collections.min(members));
-        }
         if (!quorate) {
             previousRings.remove(node);
             return;
         }
         quorateRingsOf(node).add(ring.sequence());
+        if (members.stream().anyMatch(member -> usedSince.getOrDefault(member, Long.MAX_VALUE) < ring.sequence())) {
+            usedSince.putIfAbsent(node, ring.sequence());
+        }
         final long previousSeq = members.stream()
-                .flatMap(member -> quorateRingsOf(member).headSet(ring.sequence()).stream())
+                .flatMap(member -> quorateRingsOf(member).headSet(ring.sequence()).stream()
+                        .filter(sequence ->
+                                member == node || sequence >= usedSince.getOrDefault(member, Long.MAX_VALUE)))
                 .reduce(0L, Math::max);
         previousRings.put(node, previousRings.containsKey(node) ? previousSeq : 0);
     }
 
     /** Records that an engine has stopped, and so has forgotten its rings. */
     public void onStop(final int node) {
-        if (!quorateRingsOf(node).isEmpty()) {
-            crashedRings.add(quorateRingsOf(node).last());
-        }
+        crashedRings.addAll(quorateRingsOf(node));
         quorateRings.remove(node);
-        tieBreakers.remove(node);
+        usedSince.remove(node);
         previousRings.remove(node);
     }
 
@@ -149,12 +145,17 @@ public final class UniformDeliveryChecker {
         if (message.ring == null || isAfter(receiver, message.ring)) {
             message.ring = receiver.ring;
         }
+        if (quorate) {
+            usedSince.putIfAbsent(client.nodeId(), receiver.ring.id().sequence());
+        }
         if (quorate && message.witness == null) {
             message.witness = client;
             message.witnessedMs = nowMs;
             message.previousSeq = previousRings.getOrDefault(client.nodeId(), 0L);
             message.group = receiver.group;
-            message.tieBreaker = receiver.tieBreaker;
+            message.isOfQuorateRing =
+                    quorateRingsOf(client.nodeId()).contains(message.ring.id().sequence());
+            message.followsCrash = crashedRings.contains(message.ring.id().sequence());
         }
     }
 
@@ -182,8 +183,7 @@ public final class UniformDeliveryChecker {
             final List<Integer> holders = message.ring.nodes().stream()
                     .filter(node -> !hasMissed(node, message))
                     .toList();
-            if (margin(holders) < (plan.autoTieBreaker && holders.contains(message.tieBreaker) ? 0 : 1)
-                    && !isCarried(message)) {
+            if (!isQuorum(holders, message) && !isCarried(message)) {
                 throw new AssertionError("%s%nclient %s receives message %d of %s on a quorate node at %d ms, but only"
                                 .formatted(
                                         VIOLATION,
@@ -199,10 +199,15 @@ public final class UniformDeliveryChecker {
         return missed;
     }
 
+    private boolean isQuorum(final List<Integer> holders, final Message message) {
+        final List<Integer> members = message.ring.nodes();
+        final boolean mayTie = plan.autoTieBreaker && (margin(members) > 0 || message.isOfQuorateRing);
+        return margin(holders) > 0 || (mayTie && margin(holders) == 0 && holders.contains(Collections.min(members)));
+    }
+
     private boolean isCarried(final Message message) {
-        final boolean hasCrash = crashedRings.contains(message.ring.id().sequence());
         return message.previousSeq == message.ring.id().sequence()
-                && (hasCrash
+                && (message.followsCrash
                         || messages.values().stream()
                                 .noneMatch(other -> other.witness != null
                                         && other.ring.equals(message.ring)

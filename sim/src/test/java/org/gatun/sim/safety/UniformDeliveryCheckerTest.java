@@ -9,6 +9,8 @@ import org.gatun.engine.totem.RingId;
 import org.gatun.sim.evs.ProcessId;
 import org.gatun.sim.plan.ClusterPlan;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Hand-made histories of one message, which node 4 sends in a ring of four. */
 final class UniformDeliveryCheckerTest {
@@ -81,13 +83,31 @@ final class UniformDeliveryCheckerTest {
         assertEquals(1, checker.check());
     }
 
-    @Test
-    void shouldRejectAMessageThatIsCarriedPastAQuorateRing() {
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void shouldRejectAMessageThatIsCarriedPastAQuorateRingUnlessThatWasUnused(
+            final boolean restart, final boolean write) {
+        write(0, 1, 2, 3, 4);
         report(8, 1, 2, 3, 4);
+        if (restart) {
+            List.of(1, 2, 3).forEach(checker::onStop);
+        }
         report(10, 1, 2, 3);
+        if (write) {
+            write(1, 1, 2, 3, 4);
+        }
         report(12, 1, 2, 3, 4);
         deliverOnlyOn(4);
-        assertLost();
+        if (restart && !write) {
+            assertEquals(1, checker.check());
+        } else {
+            assertLost();
+        }
+    }
+
+    private void write(final long counter, final int... receivers) {
+        IntStream.of(receivers)
+                .forEach(node -> checker.onMessage(client(node), client(1), counter, /* quorate= */ true, 0));
     }
 
     @Test
@@ -121,51 +141,29 @@ final class UniformDeliveryCheckerTest {
     }
 
     @Test
-    void shouldFollowTheTieBreakerToTheLowestNodeOfTheLastMajority() {
+    void shouldAcceptAllMembersOfAQuorateHalf() {
         plan.autoTieBreaker = true;
-        ring(9, 2, 3, 4);
         ring(10, 2, 4);
+        report(10, 2, 4);
         deliverOnlyOn(2, 4);
         assertEquals(0, checker.check());
     }
 
     @Test
-    void shouldNotMoveTheTieBreakerInARingOfHalfTheVotes() {
+    void shouldRejectOneMemberOfAQuorateHalf() {
+        plan.autoTieBreaker = true;
+        ring(10, 2, 4);
+        report(10, 2, 4);
+        deliverOnlyOn(2);
+        assertLost();
+    }
+
+    @Test
+    void shouldRejectAHalfThatHasNotBeenReportedAsQuorate() {
         plan.autoTieBreaker = true;
         ring(10, 2, 4);
         deliverOnlyOn(2, 4);
         assertLost();
-    }
-
-    @Test
-    void shouldKeepTheTieBreakerOfTheEngineForAClientThatStartsInAMinority() {
-        report(RING.sequence(), 1, 2, 3, 4);
-        deliverToNewClientOf3(1, 3);
-        assertEquals(0, checker.check());
-    }
-
-    @Test
-    void shouldNotMoveTheTieBreakerToTheMinorityInWhichAClientStarts() {
-        report(RING.sequence(), 1, 2, 3, 4);
-        deliverToNewClientOf3(2, 3);
-        assertLost();
-    }
-
-    @Test
-    void shouldForgetTheTieBreakerOfAnEngineThatStops() {
-        report(RING.sequence(), 1, 2, 3, 4);
-        checker.onStop(3);
-        deliverToNewClientOf3(1, 3);
-        assertLost();
-    }
-
-    /** A client starts in a ring of nodes 2 and 3, and then receives a message with quorum in a ring of these nodes. */
-    private void deliverToNewClientOf3(final Integer... half) {
-        plan.autoTieBreaker = true;
-        final ProcessId client = new ProcessId(3, 101);
-        checker.onRing(client, new RingId(2, 12), List.of(2, 3));
-        checker.onRing(client, new RingId(half[0], 16), List.of(half));
-        checker.onMessage(client, client, 0, /* quorate= */ true, 0);
     }
 
     @Test
