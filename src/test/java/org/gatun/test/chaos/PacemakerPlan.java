@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.gatun.test.chaos.ScheduledFault.Direction;
 import org.gatun.test.chaos.ScheduledFault.Links;
 import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.Compilers;
 import org.gatun.test.engines.EngineMix;
 
 /**
@@ -34,7 +35,8 @@ record PacemakerPlan(
         int messageBytes,
         List<Integer> down,
         List<Integer> healthy,
-        List<List<ScheduledFault>> episodes) {
+        List<List<ScheduledFault>> episodes,
+        Compilers compilers) {
     /** The default of corosync. A host that is reset can be back before it is excluded. */
     private static final int TOKEN_MS = 3000;
 
@@ -107,7 +109,8 @@ record PacemakerPlan(
                 pick(random, 64, 1000),
                 ids.stream().limit(shape.down()).sorted().toList(),
                 healthy.stream().sorted().toList(),
-                List.copyOf(episodes));
+                List.copyOf(episodes),
+                Compilers.ofSeed(seed));
     }
 
     private static List<ScheduledFault> failure(

@@ -28,6 +28,7 @@ import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CheckoutPaths;
@@ -140,11 +141,14 @@ final class PacemakerRing implements FaultRunner.Ring {
         if (plan.quorum() == Quorum.DEVICE) {
             NetDevice.FFSPLIT.startArbiter(cluster, DEVICE_TIMEOUT_MS);
         }
-        cluster.engines().forEach(EngineUnderTest::keepC1);
+        plan.compilers().applyTo(cluster);
         plan.running().forEach(this::startEngine);
         plan.running().forEach(this::awaitEngine);
         if (!restore()) {
             throw new IllegalStateException("the cluster did not start; logs in " + directory(cluster));
+        }
+        if (cluster.engines().stream().anyMatch(engine -> engine.kind() == EngineKind.GATUN)) {
+            plan.compilers().awaitRingAge();
         }
         // A host has CPUs of its own, so the time of a restart must not depend on the other clusters.
         cluster.engines().forEach(engine -> engine.setWrapper("chrt", "--rr", "1"));

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.chaos.PacemakerComparison.Harm;
 import org.gatun.test.chaos.PacemakerComparison.Outcome;
 import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.Compilers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +26,7 @@ final class PacemakerRingTest {
     void shouldCountEachHarmToANodeThatIsCutOff() {
         final PacemakerPlan plan = new PacemakerScenario.Script("GGG", ClusterTransport.KNET_IPV4)
                 .add(HostFault.CUT, 3, 0, 6)
-                .plan("cut");
+                .plan("cut", Compilers.C1_ONLY);
         final Outcome outcome = PacemakerRing.run(plan, plan.mix());
         for (final Harm harm : List.of(Harm.FENCING_SCHEDULED, Harm.RESOURCE_STOPPED, Harm.LOST_FROM_GROUP)) {
             assertTrue(outcome.harmed().get(harm).contains(3), outcome::toString);

@@ -14,6 +14,7 @@ import org.gatun.test.chaos.PacemakerPlan.Quorum;
 import org.gatun.test.chaos.ScheduledFault.Direction;
 import org.gatun.test.chaos.ScheduledFault.Links;
 import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.Compilers;
 import org.gatun.test.engines.EngineMix;
 
 /**
@@ -119,7 +120,7 @@ enum PacemakerScenario {
     }
 
     PacemakerPlan plan() {
-        return script.plan("--scenarios=" + this);
+        return script.plan("--scenarios=" + this, Compilers.ofSeed(ordinal()));
     }
 
     /** Returns the name on the command line. */
@@ -208,7 +209,7 @@ enum PacemakerScenario {
             return this;
         }
 
-        PacemakerPlan plan(final String name) {
+        PacemakerPlan plan(final String name, final Compilers compilers) {
             final Quorum quorum = hasDevice ? Quorum.DEVICE : mix.size() == 2 ? Quorum.TWO_NODE : Quorum.MAJORITY;
             return new PacemakerPlan(
                     name,
@@ -220,7 +221,8 @@ enum PacemakerScenario {
                     messageBytes,
                     down,
                     healthy,
-                    List.of(List.copyOf(faults)));
+                    List.of(List.copyOf(faults)),
+                    compilers);
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.gatun.test.engines.Compilers;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.hosts.CheckoutPaths;
 
@@ -61,27 +62,41 @@ final class WriteCampaign {
      * @param jobs the number of rings of each size
      */
     void run(final long firstSeed, final int trials, final List<Integer> sizes, final int jobs) {
+        for (final Compilers compilers : Compilers.values()) {
+            run(firstSeed, trials, sizes, jobs, compilers);
+        }
+    }
+
+    private void run(
+            final long firstSeed,
+            final int trials,
+            final List<Integer> sizes,
+            final int jobs,
+            final Compilers compilers) {
         final Map<Integer, Queue<WriteTrial>> queues = new TreeMap<>();
         for (int i = 0; i < trials; i++) {
             final int nodes = sizes.get(i % sizes.size());
-            queues.computeIfAbsent(nodes, _ -> new ConcurrentLinkedQueue<>())
-                    .add(WriteTrial.of(firstSeed + i, nodes, tokenMs));
+            if (Compilers.ofSeed(firstSeed + i) == compilers) {
+                queues.computeIfAbsent(nodes, _ -> new ConcurrentLinkedQueue<>())
+                        .add(WriteTrial.of(firstSeed + i, nodes, tokenMs));
+            }
         }
         final List<CompletableFuture<Void>> rings = new ArrayList<>();
         for (int job = 0; job < jobs; job++) {
-            queues.forEach((nodes, queue) ->
-                    rings.add(CompletableFuture.runAsync(() -> drain(nodes, queue), FaultRunner.NEW_THREAD)));
+            queues.forEach((nodes, queue) -> rings.add(
+                    CompletableFuture.runAsync(() -> drain(nodes, queue, compilers), FaultRunner.NEW_THREAD)));
         }
         CompletableFuture.allOf(rings.toArray(CompletableFuture<?>[]::new)).join();
     }
 
     /** Runs trials until none is left. A ring that does not recover is replaced. */
-    private void drain(final int nodes, final Queue<WriteTrial> queue) {
+    private void drain(final int nodes, final Queue<WriteTrial> queue, final Compilers compilers) {
         while (!queue.isEmpty()) {
-            try (WriteRing ring = new WriteRing(engine, nodes, tokenMs, totemLines, device)) {
+            try (WriteRing ring = new WriteRing(engine, nodes, tokenMs, totemLines, device, compilers)) {
                 synchronized (starting) {
                     ring.start();
                 }
+                compilers.awaitRingAge();
                 WriteTrial trial = queue.poll();
                 while (trial != null && run(ring, trial)) {
                     trial = queue.poll();
@@ -193,6 +208,8 @@ final class WriteCampaign {
                 .sorted()
                 .forEach(nodes ->
                         text.append(row.formatted(nodes + " nodes", totals(trial -> trial.nodes() == nodes))));
+        text.append(
+                row.formatted("shipped flags", totals(trial -> Compilers.ofSeed(trial.seed()) == Compilers.SHIPPED)));
         return text.append(row.formatted(engine, totals(_ -> true))).toString();
     }
 }

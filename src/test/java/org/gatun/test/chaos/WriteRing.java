@@ -10,6 +10,7 @@ import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.Compilers;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
@@ -41,7 +42,8 @@ final class WriteRing implements FaultRunner.Ring, AutoCloseable {
             final int nodes,
             final int tokenMs,
             final List<String> totemLines,
-            final NetDevice device) {
+            final NetDevice device,
+            final Compilers compilers) {
         this.device = device;
         cluster = new Cluster(
                 new EngineMix(String.valueOf(engine.letter()).repeat(nodes) + (device == null ? "" : "C")),
@@ -51,7 +53,7 @@ final class WriteRing implements FaultRunner.Ring, AutoCloseable {
                         .with(List.of("token_coefficient: 0"))
                         .with(totemLines),
                 0);
-        cluster.engines().forEach(EngineUnderTest::keepC1);
+        compilers.applyTo(cluster);
         runner = new FaultRunner(cluster.network(), SwitchPort.UNLIMITED, this);
         unsettled = WriteHistory.of(nodes);
     }

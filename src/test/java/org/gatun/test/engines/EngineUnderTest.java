@@ -84,11 +84,6 @@ public abstract class EngineUnderTest {
         environment.put(JVM_OPTIONS, options);
     }
 
-    /** Makes a Gatun engine compile only with C1 from its next start, for tests in which C2 of many engines would occupy all CPUs. */
-    public final void keepC1() {
-        setJvmOptions("-XX:TieredStopAtLevel=1");
-    }
-
     /** Sets an environment variable for the daemon, effective from its next start. */
     public final void setEnvironment(final String name, final String value) {
         environment.put(name, value);

@@ -22,6 +22,7 @@ import org.gatun.test.engines.Await;
 import org.gatun.test.engines.CPrograms;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.Compilers;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CommandRunner;
@@ -106,7 +107,9 @@ public final class VoteComparison {
                             schedule + "\n  after " + schedule.steps().subList(0, done + 1) + "\n  C corosync: "
                                     + expected.join() + "\n  Gatun:      " + actual);
                 }
-                done++;
+                if (++done == schedule.plan().size()) {
+                    Compilers.ofSeed(schedule.seed()).awaitRingAge();
+                }
             }
             return new Result(Verdict.EQUAL, done, schedule.toString());
         } catch (final RuntimeException | AssertionError e) {
@@ -189,8 +192,8 @@ public final class VoteComparison {
                 if (kind.equals("C")) {
                     engine.editConfiguration(text -> text + LOG_VOTES);
                 }
-                engine.keepC1();
             }
+            Compilers.ofSeed(schedule.seed()).applyTo(cluster);
         }
 
         Outcome take(final Step step) {
