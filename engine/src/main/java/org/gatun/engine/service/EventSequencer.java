@@ -216,7 +216,8 @@ public final class EventSequencer {
         final List<ClientSession> readers = sessionsOf(pid, Service::deliversMessages)
                 .filter(session -> manager.loaded().noneMatch(service -> service.carriesQuorum(session)))
                 .toList();
-        final boolean isMisled = next != null && next.isContested
+        final boolean isContestedNext = next != null && next.isContested;
+        final boolean isMisled = isContestedNext
                 ? readers.contains(next.session) && client.mayHaveUnreadQuorum && hasUnread(pid, Service::reportsQuorum)
                 : client.mayHaveUnreadContested && readers.stream().anyMatch(ClientSession::hasUnreadEvents);
         if (isMisled) {
