@@ -479,6 +479,7 @@ class ClusterHealthTest {
 
     @Test
     void shouldReportTheProgressOfARecovery() {
+        state.settings().put("runtime.config.totem.token", CmapValue.ofU32(3000));
         reportHealth(2, "stats.engine.delivery_lag_ms=1000 stats.engine.delivery_obstacle=RECOVERY+0+700+9000");
         assertProblems(
                 1,
