@@ -125,6 +125,7 @@ public final class LinkQualityMonitor {
                 peer.needsFullPings = false;
                 peer.measurement.start(peer.links, losesFullPackets(peer), Length.FULL, nowNs);
             }
+            logLateMove(peer);
             anyDegraded |= peer.hasDegradedLink();
             isAnyMeasured |= !peer.measurement.isIdle();
             nextNs = Math.min(nextNs, peer.measurement.nextDeadlineNs());
@@ -184,7 +185,17 @@ public final class LinkQualityMonitor {
         }
     }
 
+    /** Traffic can leave a degraded link after its rating, when the capacity of another has been measured. */
+    private static void logLateMove(final KnetPeer peer) {
+        for (final PeerLink link : peer.links) {
+            if (link != null && link.isLoggedAsUsed && !link.inUse && link.quality.isDegraded()) {
+                log(link);
+            }
+        }
+    }
+
     private static void log(final PeerLink link) {
+        link.isLoggedAsUsed = link.inUse && link.quality.isDegraded();
         final StringJoiner used = new StringJoiner(", ");
         for (final PeerLink other : link.peer.links) {
             if (other != null && other.inUse) {

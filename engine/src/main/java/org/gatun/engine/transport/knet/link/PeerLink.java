@@ -40,6 +40,8 @@ public final class PeerLink {
     int qualityPingsReceived;
     /** Whether the configured link policy sends data on this link, always or in turn. */
     public boolean inUse;
+    /** Whether the log's last word is that this link is degraded, but still in use. */
+    boolean isLoggedAsUsed;
 
     private LinkSettings settings;
 
