@@ -60,7 +60,9 @@ closure() (
   cd "$new/lib"
   "$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$work/classes" org.gatun.tools.build.ClassClosure "$1" "$2" $(<classpath)
 )
-closure 'org/gatun/(engine|ipc|natives)/.*' '.*/BouncyCastleProvider' >"$new/lib/gatund.preload"
+closure 'org/gatun/(engine|ipc|natives)/.*' '.*/BouncyCastleProvider' >"$work/gatund.preload"
+# With these two libraries in its cache, the JVM would tie that to the times of the jars, which a copy of the image changes.
+grep -vE '^(tools\.jackson|org\.tukaani)\.' "$work/gatund.preload" >"$new/lib/gatund.preload"
 closure 'org/bouncycastle/jcajce/provider/(symmetric/AES|digest/(MD5|SHA1|SHA256|SHA384|SHA512))' '' >"$new/lib/bouncycastle.preload"
 train="org.gatun.tools.TrainingLauncher $work/classes org.gatun.tools.build"
 
@@ -140,7 +142,7 @@ for attempt in 1 2 3; do
   wait
 done
 rm "$new/sbin/training"
-mv "$work"/{gatund,gatun}.aot "$new/lib"
+mv "$work"/{gatund,gatun}.aot "$work/gatund.preload" "$new/lib"
 for command in gatund gatun; do
   (home=$new; . "$home/lib/launch.sh"; find_cache $command.aot; checksums >"$home/lib/$command.cksum")
 done
