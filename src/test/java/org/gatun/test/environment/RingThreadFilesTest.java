@@ -153,11 +153,13 @@ class RingThreadFilesTest {
         try (CpgRecorderGroup group = new CpgRecorderGroup(cluster, "files").join(ALL)) {
             group.send(ALL, 1, "20:1:1400 1:1:30000");
             group.awaitSent(ALL, 1);
-            group.mark("sent");
+            // Loss or slow compression may exclude a node for a moment, which is one more kind of event.
+            group.mark(1, "sent", List.of(1));
         }
     }
 
     private static void reload(final Cluster cluster, final UnaryOperator<String> edit) {
+        cluster.awaitRing(ALL);
         cluster.engines().forEach(engine -> engine.editConfiguration(edit));
         // A reload is refused until the previous change of the key is complete.
         Await.untilTrue(
