@@ -435,13 +435,12 @@ active proctype Adversary() {
         :: select (node : 0 .. N - 1);
             if :: HAS(group, node) -> d_step { unite(); keep(node); group = 0 } :: else -> group = 0 fi;
             node = 0
-        /* A member frees one frame before it aborts. */
-        :: select (node : 0 .. N - 1); select (result : 0 .. MAX - 1);
+        /* A member frees some frames before it aborts. Their sender, here in installers, retransmits in ascending order. */
+        :: select (node : 0 .. N - 1); select (installers : 0 .. N - 1); select (result : 1 .. MAX); skip;
             d_step {
-                unite();
-                result = (HAS(group, node) -> united & BIT(result) : 0);
-                frames[node] = frames[node] | result; owed[node] = owed[node] | marks & result;
-                group = 0; node = 0; result = 0 }
+                result = (HAS(group, node) && HAS(group, installers) -> BELOW(result) : 0);
+                frames[node] = frames[node] | frames[installers] & result; owed[node] = owed[node] | owed[installers] & result;
+                group = 0; node = 0; installers = 0; result = 0 }
         :: choose(installers, group);
             d_step {
                 unite();
