@@ -717,6 +717,20 @@ final class LinkStateTest {
         }
     }
 
+    /** The period of the pause detector is a fifth of the token timeout, and so longer than this consensus timeout. */
+    @Test
+    void shouldExcludeASilentMemberInTimeWithAVeryShortConsensusTimeout() {
+        try (ScriptedRing cluster =
+                ring(3, RingSettings.ofThreeNodes().with("token", 10_000).with("consensus", 1000))) {
+            cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
+            cluster.runUntil(
+                    "a ring of two",
+                    timeoutMs(cluster) + SLACK_MS,
+                    all -> all.node(1).operational(1, 2));
+            assertViews(cluster, 1, "1 2");
+        }
+    }
+
     @Test
     void shouldDropQuorumBeforeTheEvictionAfterFailingToReceive() {
         try (ScriptedRing cluster = ring(3, RingSettings.ofThreeNodes().with("fail_recv_const", 60))) {

@@ -46,7 +46,12 @@ public final class PauseDetector {
 
     /** Returns whether a pause of at least a consensus timeout has ended within the given time. */
     public boolean hasResumedWithin(final long durationNs, final long nowNs) {
-        return nowNs - tickNs >= ring.detector.consensusNs() || (resumedNs != NEVER && nowNs - resumedNs < durationNs);
+        return endsLongPause(nowNs) || (resumedNs != NEVER && nowNs - resumedNs < durationNs);
+    }
+
+    /** A very short consensus timeout must not turn the period of the tick into a pause. */
+    private boolean endsLongPause(final long nowNs) {
+        return ifAboveThreshold(nowNs - tickNs) >= ring.detector.consensusNs();
     }
 
     private long ifAboveThreshold(final long ns) {
@@ -55,7 +60,7 @@ public final class PauseDetector {
 
     /** Restarts the measurement from now. A pause that a tick has already detected is kept. */
     public void restart(final long nowNs) {
-        resumedNs = nowNs - tickNs >= ring.detector.consensusNs() ? nowNs : resumedNs;
+        resumedNs = endsLongPause(nowNs) ? nowNs : resumedNs;
         tickNs = nowNs;
     }
 
