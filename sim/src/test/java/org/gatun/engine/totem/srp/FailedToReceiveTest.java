@@ -95,4 +95,26 @@ final class FailedToReceiveTest {
             assertTrue(visits > failRecvConst / 2 && visits < failRecvConst, "visits=" + visits);
         }
     }
+
+    /** After each message, C corosync rotates {@code seqno_unchanged_const} times at full speed, and then once in each hold. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10})
+    void shouldUseUpNoMoreVisitsThanCWhileIpMulticastsAreLost(final int messages) {
+        try (ScriptedRing cluster = LinkStateTest.ring(3, RingSettings.ofThreeNodes())) {
+            cluster.usesIpMulticast = true;
+            cluster.run(2000);
+            cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 3;
+            final ScriptedNode victim = cluster.node(3);
+            final long hopsBefore = victim.lastTokenSeqSent;
+            final int durationMs = 20_000;
+            for (int value = 0; value < messages; value++) {
+                cluster.node(2).send(value);
+                cluster.run(durationMs / messages);
+            }
+            final long visits = (victim.lastTokenSeqSent - hopsBefore) / cluster.nodes.size();
+            final int visitsOfC =
+                    messages * (victim.parameters.seqnoUnchangedConst() + 3) + durationMs / victim.parameters.hold();
+            assertTrue(visits <= visitsOfC, visits + " visits against " + visitsOfC);
+        }
+    }
 }

@@ -71,11 +71,13 @@ final class AruMonitor {
     /**
      * Returns the token hold time in milliseconds. While a member lacks a message, the hold is a fraction of the time
      * for which it has been missing. The message is then retransmitted soon after the network recovers, without
-     * exhausting the {@code fail_recv_const} visits first.
+     * exhausting the {@code fail_recv_const} visits first. A switch can drop IP multicasts for a long time while the token
+     * passes, so that transport keeps C corosync's holds, and uses up the visits no sooner.
      */
     int holdMs(final OrfToken token, final long nowNs) {
         final int hold = ring.parameters().hold();
-        return token.aruAddr == 0 || (ring.state() != RingState.OPERATIONAL && ring.hasCMember())
+        final boolean isMixedRecovery = ring.state() != RingState.OPERATIONAL && ring.hasCMember();
+        return token.aruAddr == 0 || isMixedRecovery || ring.network.usesIpMulticast()
                 ? hold
                 : Math.clamp((nowNs - sinceNs) / (RETRANSMIT_VISITS * 1_000_000), 1, hold);
     }
