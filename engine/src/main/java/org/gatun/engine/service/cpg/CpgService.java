@@ -131,10 +131,18 @@ public final class CpgService extends Service {
                 .map(group -> group.traffic.rate(group.name, context.timers().nowNs()));
     }
 
-    /** Returns a node that has a process in the group, or 0. C programs may include the terminating NUL in the name. */
+    /** Returns a node that has a process in the group, or 0. */
     public int firstNodeIn(final String name) {
-        final int nodeId = groups.firstNodeIn(name + '\0');
-        return nodeId != 0 ? nodeId : groups.firstNodeIn(name);
+        return spellingsOf(name)
+                .mapToInt(groups::firstNodeIn)
+                .filter(nodeId -> nodeId != 0)
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** C programs may include the terminating NUL in the name of a group. */
+    private static Stream<String> spellingsOf(final String name) {
+        return Stream.of(name + '\0', name);
     }
 
     /** Reports the exit of the mailboxes that ran in the process of an engine, given the hash of its exit notice. */
@@ -249,7 +257,7 @@ public final class CpgService extends Service {
     /** DLM keeps the addresses that it finds at its start, and no reload may change them while it runs. */
     private boolean refusesDlm(final byte[] groupName) {
         final String name = new String(groupName, StandardCharsets.US_ASCII);
-        final boolean isDlm = name.equals(ReloadRules.DLM_GROUP) || name.equals(ReloadRules.DLM_GROUP + '\0');
+        final boolean isDlm = spellingsOf(ReloadRules.DLM_GROUP).anyMatch(name::equals);
         final String change = isDlm ? context.control().incompleteAddressChange() : "";
         if (!change.isEmpty() && dlmRefused.permits(context.timers().nowNs())) {
             LOGGER.error(

@@ -153,11 +153,14 @@ final class LinkStatePolicy {
      * member for longer. So does this node, unless the nodes that it does not hear could be quorate meanwhile.
      */
     void onCandidatesChanged(final long nowNs) {
+        if (ring.state() != RingState.GATHER) {
+            return;
+        }
         final int[] silent = ring.parameters().votes().keySet().stream()
                 .mapToInt(Integer::intValue)
                 .filter(nodeId -> nodeId != ring.myId && detector.sinceJoinNs(nodeId, nowNs) >= detector.silenceNs())
                 .toArray();
-        if (ring.state() == RingState.GATHER && ring.quorumRule().apply(silent) == QuorumRule.Outcome.LOST) {
+        if (ring.quorumRule().apply(silent) == QuorumRule.Outcome.LOST) {
             detector.restartConsensus(nowNs);
         }
     }

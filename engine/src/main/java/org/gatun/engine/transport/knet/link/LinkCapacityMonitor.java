@@ -66,8 +66,9 @@ final class LinkCapacityMonitor {
 
     /** Sends a train on each link that only its unknown capacity keeps from replacing another. */
     void measureSpares(final KnetPeer peer, final long nowNs) {
+        final boolean needsSpare = peer.hasDegradedLink();
         for (final PeerLink link : peer.links) {
-            if (link != null && !peer.hasDegradedLink()) {
+            if (link != null && !needsSpare) {
                 link.capacity.forget();
             } else if (link != null && isWanted(link) && link.capacity.isTrainDue(nowNs)) {
                 sendTrain(link, nowNs);
