@@ -1,6 +1,7 @@
 package org.gatun.sim.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -104,6 +105,20 @@ final class ReturningNodeTest {
                         fault(FaultKind.CUT, NODE, 3, 0, downMs),
                         fault(FaultKind.CUT, NODE, 3, downMs + 5000, 2L * downMs + 5000)));
         assertTrue(history.views.stream().allMatch(view -> view.members().size() == 3), history::toString);
+    }
+
+    /** The majority is back after 300 ms, and the cut begins before or while it meets the survivor. */
+    @ParameterizedTest
+    @ValueSource(ints = {100, 302, 500})
+    void shouldEndTheQuorumOfACutOffSurvivorWithinTheTimeoutsOfARestartedMajority(final int cutMs) {
+        final SafetyHistory history = play(
+                3,
+                1,
+                List.of(
+                        fault(FaultKind.CRASH, 1, 3, 0, 300),
+                        fault(FaultKind.CRASH, 2, 3, 0, 300),
+                        fault(FaultKind.CUT, NODE, 3, cutMs, 20_000)));
+        assertFalse(history.quorumAt(NODE, history.startMs() + cutMs + 6700).quorate(), history::toString);
     }
 
     private static List<Integer> sizes(final SafetyHistory history, final int node) {
