@@ -94,6 +94,22 @@ final class ReturningNodeTest {
         }
     }
 
+    /** Node 1, which would win a tie, briefly reaches only node 3 just before it is due to be excluded. */
+    @ParameterizedTest
+    @CsvSource({"0, 3500, 2500", "0, 4500, 1700", "1, 3500, 2500", "1, 4500, 1700", "1, 4000, 4000"})
+    void shouldNotLetAFlappingNodeDisplaceAHealthyOne(final int links, final int downMs, final int upMs) {
+        final List<Fault.Path> toNode2 = Fault.paths(3, (from, to) -> from != 3 && to != 3);
+        final SafetyHistory history = play(
+                3,
+                links,
+                List.of(
+                        fault(FaultKind.CUT, 1, 3, 0, downMs),
+                        new Fault(FaultKind.CUT, 0, 20_000, List.of(1), toNode2, Fault.ALL_LINKS, 0),
+                        fault(FaultKind.CUT, 1, 3, downMs + upMs, 20_000)));
+        assertTrue(
+                history.quorums.stream().allMatch(report -> report.node() == 1 || report.quorate()), history::toString);
+    }
+
     /** The second outage comes when the link has worked for a while. */
     @ParameterizedTest
     @ValueSource(ints = {2000, 4000, 5500})

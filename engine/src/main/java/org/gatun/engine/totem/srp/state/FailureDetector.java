@@ -22,7 +22,7 @@ import org.gatun.engine.totem.srp.wire.PeerStatus;
  *  any other  a probe; fewer than 3 in the window             PROBATION
  *  any other  a probe; at least 1/4 lost, of fewer than 16    PROBATION
  *  any other  a probe; at least 1/4 lost, of 16 or more       LOSSY
- *  any other  a probe; at most 1/12 lost, of 16 or more       CLEAN
+ *  any other  a probe; at most 1/12 lost, of 16 or more       CLEAN; of 32 if it was silent while another was heard
  *  any other  a probe; otherwise                              USABLE
  *  any        no probe for 8 intervals                        SILENT
  *  any        a leave, a withdrawal or a valid exit notice    SILENT and departed
@@ -63,6 +63,9 @@ public final class FailureDetector {
         private int window;
 
         private int windowLength;
+        /** Whether the window began while another peer had been heard for a while. */
+        private boolean isReturning;
+
         private long heardNs;
         /** When the last join arrived. */
         private long joinNs;
@@ -191,6 +194,7 @@ public final class FailureDetector {
         final boolean confirmsSilence = distance > SILENT_INTERVALS / 2 || nowNs - peer.heardNs >= timeoutNs();
         final boolean wasOutage = distance > SILENT_INTERVALS || (before == PeerStatus.SILENT && confirmsSilence);
         if (wasOutage || probe.incarnation() != peer.incarnation) {
+            peer.isReturning = hearsAnotherSteadily(peer, nowNs);
             peer.window = 1;
             peer.windowLength = 1;
         } else if (distance > 0) {
@@ -210,7 +214,7 @@ public final class FailureDetector {
         peer.sequence = probe.sequence();
         peer.capabilities |= ProtocolExtension.LINK_STATE.bit();
         peer.heardNs = nowNs;
-        peer.status = rate(peer.windowLength, peer.windowLength - Integer.bitCount(peer.window));
+        peer.status = rate(peer);
         final PeerStatus outgoing = probe.status(ring.myId);
         if (peer.status.isAtLeast(PeerStatus.USABLE) && outgoing.isAtLeast(PeerStatus.USABLE)) {
             peer.usableNs = nowNs;
@@ -225,6 +229,13 @@ public final class FailureDetector {
             peer.twoWayNs = nowNs;
         }
         return peer.status != before;
+    }
+
+    private boolean hearsAnotherSteadily(final Peer peer, final long nowNs) {
+        return peers.values().stream()
+                .anyMatch(other -> other != peer
+                        && other.windowLength >= SILENT_INTERVALS
+                        && status(other, nowNs) != PeerStatus.SILENT);
     }
 
     private boolean hearsSameMembers(final LinkStateAdvertisement probe, final long nowNs) {
@@ -253,14 +264,18 @@ public final class FailureDetector {
         return others.length > 0 && p.isMajority(p.votesOf(others) + p.votesOf(probe.origin()));
     }
 
-    private static PeerStatus rate(final int probes, final int lost) {
+    private static PeerStatus rate(final Peer peer) {
+        final int probes = peer.windowLength;
+        final int lost = probes - Integer.bitCount(peer.window);
         if (probes < PROBATION_PROBES) {
             return PeerStatus.PROBATION;
         }
         if (lost * LOSSY_ONE_IN >= probes) {
             return probes < RATED_PROBES ? PeerStatus.PROBATION : PeerStatus.LOSSY;
         }
-        return probes >= RATED_PROBES && lost * CLEAN_ONE_IN <= probes ? PeerStatus.CLEAN : PeerStatus.USABLE;
+        // A flapping node whose links come up one by one must not tie with a node that has been heard throughout.
+        final int probesForClean = peer.isReturning ? WINDOW : RATED_PROBES;
+        return probes >= probesForClean && lost * CLEAN_ONE_IN <= probes ? PeerStatus.CLEAN : PeerStatus.USABLE;
     }
 
     /** Restarts the timeouts of a node that has just become part of the gather. */
