@@ -435,12 +435,6 @@ active proctype Adversary() {
         :: select (node : 0 .. N - 1);
             if :: HAS(group, node) -> d_step { unite(); keep(node); group = 0 } :: else -> group = 0 fi;
             node = 0
-        /* A member frees some frames before it aborts. Their sender, here in installers, retransmits in ascending order. */
-        :: select (node : 0 .. N - 1); select (installers : 0 .. N - 1); select (result : 1 .. MAX); skip;
-            d_step {
-                result = (HAS(group, node) && HAS(group, installers) -> BELOW(result) : 0);
-                frames[node] = frames[node] | frames[installers] & result; owed[node] = owed[node] | owed[installers] & result;
-                group = 0; node = 0; installers = 0; result = 0 }
         :: choose(installers, group);
             d_step {
                 unite();
@@ -448,6 +442,17 @@ active proctype Adversary() {
                 for (n : 0 .. N - 1) { if :: installers && HAS(group & ~installers, n) -> keep(n) :: else fi }
                 group = 0; installers = 0; result = 0 }
         fi }
+    /* A node frees some frames of a recovery before it aborts. Their sender, here in group, retransmits in ascending order. */
+    :: atomic { seq == MAX && remaining ->
+        select (node : 0 .. N - 1); select (group : 0 .. N - 1);
+        if
+        :: HAS(remaining, node) && (frames[group] & ~frames[node] || owed[group] & ~owed[node]) -> select (result : 1 .. MAX)
+        :: else
+        fi;
+        skip;
+        d_step {
+            frames[node] = frames[node] | frames[group] & BELOW(result); owed[node] = owed[node] | owed[group] & BELOW(result);
+            group = 0; node = 0; result = 0 } }
     :: d_step { !remaining ->
         uniform = true;
         for (s : 0 .. MAX - 1) {

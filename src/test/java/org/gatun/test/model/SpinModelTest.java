@@ -170,7 +170,7 @@ final class SpinModelTest {
     private String verify(final String model, final String switches, final String optimisation) {
         final Path source = CheckoutPaths.root().resolve("src/test/spin/" + model + ".pml");
         final String script =
-                "cd \"$1\" && cp \"$2\" model.pml && spin $3 -a model.pml && gcc -w $4 -DSAFETY -o pan pan.c && ./pan -w20";
+                "cd \"$1\" && cp \"$2\" model.pml && spin $3 -a model.pml && gcc -w $4 -DSAFETY -o pan pan.c && exec ./pan -w20";
         final List<String> command =
                 List.of("sh", "-c", script, "sh", directory.toString(), source.toString(), switches, optimisation);
         return CommandRunner.run(command, "", Duration.ofMinutes(4)).orThrow().output();
