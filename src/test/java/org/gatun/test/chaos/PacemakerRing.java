@@ -274,7 +274,11 @@ final class PacemakerRing implements FaultRunner.Ring {
      */
     private boolean awaitRecovery(final List<Integer> nodes) {
         final long sinceMs = RingProbe.nowMs();
-        if (!await(() -> hasFencedHealthyNode() || EpisodeRing.isStable(expectedMembers(), plan.tokenMs(), sinceMs))) {
+        final boolean isStable = await(() -> {
+            restartLateProbes();
+            return hasFencedHealthyNode() || EpisodeRing.isStable(expectedMembers(), plan.tokenMs(), sinceMs);
+        });
+        if (!isStable) {
             return false;
         }
         final int before = readTransitions();
@@ -288,6 +292,15 @@ final class PacemakerRing implements FaultRunner.Ring {
 
     private boolean isExpected(final int node) {
         return cluster.engine(node).isRunning() || !isFenced(node);
+    }
+
+    /** The engine disconnects the very late clients of an evicted node. Their service manager would restart them. */
+    private void restartLateProbes() {
+        running.stream()
+                .filter(node -> isFenced(node) && cluster.engine(node).isRunning())
+                .map(probes::get)
+                .filter(probe -> !probe.process().isAlive())
+                .forEach(RingProbe::start);
     }
 
     private List<RingProbe> expectedMembers() {
