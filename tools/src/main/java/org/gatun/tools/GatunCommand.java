@@ -86,6 +86,11 @@ public final class GatunCommand {
      */
     public static int execute(final String... args) {
         final String first = args.length == 0 ? "" : args[0];
+        if (first.equals("version") && args.length == 1) {
+            // Building the model of all commands would take several times as long as the JVM's start.
+            new VersionCommand().run();
+            return 0;
+        }
         if (first.equals("store") && args.length > 1) {
             final Optional<Tool> storeTool = StoreCommand.find(args[1]);
             if (storeTool.isPresent()) {
