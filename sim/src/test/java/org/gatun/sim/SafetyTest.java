@@ -259,6 +259,23 @@ final class SafetyTest {
         }
     }
 
+    /** Node 1 resumes and cannot merge with the majority. It proposes a ring with node 3, which is outside too, and then fails. */
+    @ParameterizedTest
+    @ValueSource(ints = {8100, 8300, 8500})
+    void shouldNotKeepTheQuorumOfAnEvictedNodeWhileItFormsAMinority(final int failureMs) {
+        final List<Fault> faults = List.of(
+                Fault.ofNode(FaultKind.PAUSE, 1, 0).during(1000, 8000),
+                Fault.ofPaths(FaultKind.CUT, Fault.paths(5, (from, to) -> from * to == 6 || from * to == 2), 0, 0)
+                        .during(4000, 12_000),
+                Fault.ofNode(FaultKind.PAUSE, 3, 0).during(failureMs, 12_000));
+        final ClusterPlan plan = new ClusterPlan(1, 5);
+        plan.tokenMs = 1000;
+        plan.tokenGrows = false;
+        final SafetyHistory history = checkedHistory(play(plan, faults));
+        // Half of the consensus timeout, which the fencing deadline would allow.
+        assertFalse(history.quorumAt(1, history.startMs() + 7000 + 600).quorate(), history::toString);
+    }
+
     /** If the links were still being rated at the timeout, the choice could change, and both ends would yield. */
     @Test
     void shouldExcludeOnlyOneEndOfADeadLinkOnASlowNetwork() {

@@ -147,7 +147,9 @@ final class VoteOrderTest {
             for (int last = 0; last < STEPS; last++) {
                 final Step step = history.steps().get(last);
                 play(gatun, step);
-                if (quorateRings(gatun, step) > 1) {
+                final boolean absentMayTie = options.contains("auto_tie_breaker")
+                        && step.rings().stream().anyMatch(ring -> 2 * ring.length == history.size() + 1);
+                if (quorateRings(gatun, step) > 1 || absentMayTie) {
                     final InMemoryQuorumCluster direct = playAsCorosync(history, last, List.of());
                     final List<int[]> before = last == 0
                             ? List.of(history.all())

@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.gatun.engine.totem.RingProgress;
@@ -419,12 +420,16 @@ final class RecoveryTest {
 
     /** Each sender stops when its own pool is full, so their queues together overfill it. Recovery needs more frames. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void shouldRecoverWithAFullFramePool(final int survivors) {
+    @CsvSource({"1, false", "2, false", "2, true"})
+    void shouldRecoverWithAFullFramePool(final int survivors, final boolean isMixed) {
         final RingSettings settings =
                 RingSettings.ofThreeNodes().withNetMtu(3100).with("fail_recv_const", 1_000_000);
         try (ScriptedRing cluster = new ScriptedRing(3, settings)) {
             cluster.recording = false;
+            if (isMixed) {
+                // The window of such a recovery does not slide.
+                cluster.node(2).capabilities = Set.of();
+            }
             cluster.form(1, 2, 3);
             cluster.run(2000);
             cluster.nodes.forEach(ScriptedNode::takeEvents);

@@ -170,9 +170,9 @@ class LinkQualityTest {
         assertEquals(List.of(0), send(100));
     }
 
-    /** The load is 800 kbit/s. */
+    /** The load is 8 Mbit/s. Each spare link is fast enough for the pings that rate it, so only its capacity can rule it out. */
     @ParameterizedTest
-    @CsvSource({"500, 0", "1000, 0", "10000, 1"})
+    @CsvSource({"5000, 0", "10000, 0", "100000, 1"})
     void shouldLeaveALossyLinkOnlyForOneThatCarriesTheLoad(final int spareKbits, final int link) {
         start(TWO_LINKS);
         final long[] idleAtNs = {0};
@@ -189,8 +189,9 @@ class LinkQualityTest {
                         datagram.link() == 0 && isOutbound(datagram) && datagram.bytes().length > 600 && chance(15);
             }
             one.knet.onRetransmit();
-            assertTrue(send(1000).getFirst() <= link, "ms=" + ms);
-            run(9);
+            for (int frame = 0; frame < 10; frame++) {
+                assertTrue(send(1000).getFirst() <= link, "ms=" + ms);
+            }
         }
         assertEquals(1, statistic(0, "degraded"));
         assertEquals(List.of(link), send(1000));
