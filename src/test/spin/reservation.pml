@@ -10,6 +10,9 @@
  * -DPROGRESS  If all frames and unicast snapshots in flight are lost and the losses then stop, every node has every
  *             frame after ROTATIONS rotations, and the token's aru shows it.
  *
+ * With -DRELAY, an owner may also withhold a skip, and any node may learn it from the report of any node that has stored it. No
+ * node may then take a message for a skip.
+ *
  * Any frame or snapshot that was ever sent may arrive at any time, or never. That covers loss, duplication, reordering
  * and retransmission, so only PROGRESS needs the retransmit list. There is one token: token_seq rejects its duplicates.
  * A node that has crashed or left the operational state takes no more steps.
@@ -29,6 +32,8 @@
  * -DBUG_SAFE_ON_ARRIVAL     a frame counts as safe as soon as the arriving token's aru covers it
  * -DBUG_ARU_RULE_TWICE      a resumed visit applies the aru rule to the result of its first application
  * -DBUG_DELIVER_AFTER_GAP   recovery delivers the messages of departed members after a gap
+ * -DBUG_REPORT_BEFORE_STORE an owner reports a number as skipped that it may still use
+ * -DBUG_REPORT_GAPS         a node reports the numbers that it lacks as skipped
  */
 #ifndef N
 #define N 3
@@ -64,12 +69,14 @@ byte passedAru, lastAru;    /* the token's aru when it last left that node, and 
 byte arrivedAru;            /* the aru and aru_addr with which a held token arrived */
 byte arrivedAddr;
 byte sent;                  /* observer: the numbers that have a frame */
+byte withheld;              /* those of them that are skips which only reports carry, or the retransmissions of PROGRESS */
+byte skipped[N];            /* the numbers that each node has stored as such skips */
 
 /* Scratch variables, which carry nothing from one step to the next. */
 hidden byte me, i, x, limit, requests, lossless, hops;
 hidden byte group, lowAru, pool, ofMembers, frames, delivered, agreed;
 hidden byte oneOriginator, ascending, aboveDelivered, safeEverywhere, freedEverywhere, allDelivered, allSafe;
-hidden byte sameSequence, selfDelivery, fifo, causal;
+hidden byte sameKind, sameSequence, selfDelivery, fifo, causal;
 
 /* Stores frames and prunes the table. */
 inline store(node, set) {
@@ -93,6 +100,7 @@ inline multicast(set) {
 
 /* Node me originates frame x. */
 inline originate() {
+    for (i : 0 .. N - 1) { sameKind = !(skipped[i] & ONLY(x)); assert(sameKind) }
     oneOriginator = !(sent & ONLY(x)); assert(oneOriginator);
     ascending = x > HIGHEST(owned[me] & window[me]); assert(ascending);
     for (i : 0 .. N - 1) { aboveDelivered = x > ARU(i); assert(aboveDelivered) }
@@ -238,12 +246,35 @@ inline checkRecovery() {
 #define MAY_PARK ARU(REP) >= token.seq      /* follows from token.aru == token.seq, which this scenario does not track */
 #endif
 
+#if defined(BUG_REPORT_BEFORE_STORE)
+#define REPORT(node) (node < N -> skipped[node % N] | UNUSED(node % N) & UP_TO(HIGHEST(window[node % N])) : 0)
+#elif defined(BUG_REPORT_GAPS)
+#define REPORT(node) (node < N -> skipped[node % N] | UP_TO(HIGHEST(window[node % N])) & ~window[node % N] : 0)
+#else
+#define REPORT(node) (node < N -> skipped[node % N] : 0)
+#endif
+
+#ifdef RELAY
+#define LEARN(node, seq) \
+    :: d_step { (REPORT(0) | REPORT(1) | REPORT(2) | REPORT(3)) & ~window[node] & ONLY(seq) -> \
+        sameKind = !(sent & ~withheld & ONLY(seq)); assert(sameKind); \
+        skipped[node] = skipped[node] | ONLY(seq); store(node, ONLY(seq)) }
+#define WITHHOLD(node) \
+    :: d_step { UNUSED(node) & UP_TO(HIGHEST(window[node])) -> \
+        me = node; useLowestNumber(); withheld = withheld | ONLY(x); skipped[node] = skipped[node] | ONLY(x) }
+#else
+#define LEARN(node, seq)
+#define WITHHOLD(node)
+#endif
+
 #define RECEIVE(node, seq) \
-    :: d_step { sent & ~window[node] & ONLY(seq) -> store(node, ONLY(seq)) } \
+    :: d_step { sent & ~withheld & ~window[node] & ONLY(seq) -> store(node, ONLY(seq)) } \
+    LEARN(node, seq) \
     :: d_step { table[REP] & owned[node] & ~table[node] & ONLY(seq) -> adopt(node, (table[REP] & UP_TO(seq))) }
 
 #define STEPS_OF(node) \
     RECEIVE(node, 1) RECEIVE(node, 2) RECEIVE(node, 3) RECEIVE(node, 4) \
+    WITHHOLD(node) \
     :: d_step { UNUSED(node) -> me = node; useLowestNumber(); skip } \
     :: d_step { token.parked && FRONTIER < MAX -> reserve(node, false) } \
     :: d_step { token.parked && table[REP] && HIGHEST(table[REP]) < MAX -> reserve(node, true) }
