@@ -24,6 +24,9 @@ public final class CFunction {
             JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
     private static final MethodHandle CALL = Downcalls.link(SIGNATURE, ErrnoCapture.OPTION);
 
+    /** Whether this is a tool, which ends before a second downcall would repay the milliseconds of linking it. */
+    private static final boolean IS_SHORT_LIVED = Boolean.getBoolean("gatun.shortLived");
+
     private static final CFunction GETPID =
             new CFunction("getpid", Linker.nativeLinker().defaultLookup().findOrThrow("getpid"));
 
@@ -135,7 +138,7 @@ public final class CFunction {
      * and a failed call must have no effect. An error that the kernel reports only once is lost.
      */
     public long callRepeatable(final long a, final long b, final long c, final long d) {
-        if (interceptor != null) {
+        if (interceptor != null || IS_SHORT_LIVED) {
             // A second call would hide a fault that is injected once.
             return call(a, b, c, d);
         }
