@@ -1,6 +1,7 @@
 package org.gatun.engine.runtime;
 
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -69,17 +70,17 @@ record NodelistDirectory(Supplier<TotemSettings> settings, KnetLinkStatusSource 
                     .toList();
             return new Status(isMember, only);
         }
-        final List<KnetLink> toNode =
-                links.all().stream().filter(link -> link.nodeId() == nodeId).toList();
-        if (toNode.isEmpty() && !isUnresolved(nodeId)) {
-            return null;
+        // Monitoring asks this of every node, but too seldom for a compilation, and interpreted streams are slow.
+        final List<Link> found = new ArrayList<>();
+        boolean hasLink = false;
+        for (final KnetLink link : links.all()) {
+            final LinkState s = link.nodeId() == nodeId ? links.state(link) : null;
+            hasLink |= link.nodeId() == nodeId;
+            if (s != null) {
+                found.add(new Link(s.link(), s.enabled(), s.up(), s.dynamic(), s.mtu(), s.source(), s.destination()));
+            }
         }
-        final List<Link> found = toNode.stream()
-                .map(links::state)
-                .filter(Objects::nonNull)
-                .map(s -> new Link(s.link(), s.enabled(), s.up(), s.dynamic(), s.mtu(), s.source(), s.destination()))
-                .toList();
-        return new Status(links.isReachable(nodeId), found);
+        return hasLink || isUnresolved(nodeId) ? new Status(links.isReachable(nodeId), found) : null;
     }
 
     /** Returns whether the node is configured with a host name that has not resolved yet. */

@@ -14,9 +14,12 @@ public final class IpAddressFormatter {
      * scope.
      */
     public static String of(final InetAddress address) {
+        if (!(address instanceof Inet6Address)) {
+            return address.getHostAddress();
+        }
         // The JDK omits leading zeros, but compresses nothing.
         final String text = address.getHostAddress().split("%", 2)[0];
-        for (int zeros = GROUPS; zeros > 1 && address instanceof Inet6Address; zeros--) {
+        for (int zeros = GROUPS; zeros > 1; zeros--) {
             final String run = ":0".repeat(zeros) + ':';
             final int start = (':' + text + ':').indexOf(run);
             if (start >= 0) {

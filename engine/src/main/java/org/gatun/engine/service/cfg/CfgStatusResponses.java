@@ -79,9 +79,11 @@ final class CfgStatusResponses {
                 .putInt(CfgMessages.STATUS_VERSION, CfgMessages.NODE_STATUS_V1)
                 .putInt(CfgMessages.STATUS_NODE_ID, nodeId)
                 .putU8(CfgMessages.STATUS_REACHABLE, status.reachable() ? 1 : 0);
-        status.links().stream()
-                .filter(link -> link.number() < CfgMessages.LINKS_MAX)
-                .forEach(this::putLink);
+        for (final NodeDirectory.Link link : status.links()) {
+            if (link.number() < CfgMessages.LINKS_MAX) {
+                putLink(link);
+            }
+        }
         writer.reply(session, CfgMessages.NODE_STATUS_RESPONSE, CsError.OK);
     }
 
