@@ -140,6 +140,7 @@ final class SystemEnvironment implements EngineEnvironment {
                 arena,
                 limit -> ThreadLocalRandom.current().nextInt(limit + 1),
                 _ -> 0,
+                RingOptions.SMALL_RING_MAX,
                 transport,
                 capabilities,
                 exitNotifier == null ? null : exitNotifier.notice());

@@ -32,6 +32,11 @@ public enum ProtocolExtension {
      */
     RESERVATIONS(9),
     /**
+     * Up to 32 nodes share a reservation, acknowledgements relay their skips, and the token names slow members. In a ring
+     * without it, this node keeps the token from being parked, so that only uniform delivery remains of {@link #RESERVATIONS}.
+     */
+    RELAYED_SKIPS(11),
+    /**
      * A new ring makes fewer idle rotations. An empty recovery takes two instead of four, and each service synchronises as
      * soon as the previous one has. Requires {@link #FAST_RETRANSMIT}.
      */

@@ -30,6 +30,12 @@ public abstract class StubRingHost implements TotemTransport, RingIdStore {
     /** Returns the options of a ring that offers every protocol extension, but has no exit notice. */
     public static RingOptions options(final Arena arena, final IntUnaryOperator random) {
         return new RingOptions(
-                arena, random, _ -> 0, new TransportControl() {}, EnumSet.allOf(ProtocolExtension.class), null);
+                arena,
+                random,
+                _ -> 0,
+                RingOptions.SMALL_RING_MAX,
+                new TransportControl() {},
+                EnumSet.allOf(ProtocolExtension.class),
+                null);
     }
 }

@@ -176,6 +176,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
                 arena,
                 limit -> host.random.nextInt(limit + 1),
                 host.cluster.plan()::firstSeqOf,
+                host.cluster.plan().smallRingMax,
                 transport.control(),
                 capabilities,
                 exitNotice);

@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
 import org.gatun.engine.config.model.SessionSettings;
+import org.gatun.engine.totem.srp.state.RingOptions;
 
 /**
  * The hosts, configuration and workload of a simulated cluster. What is not named here has the default of {@code
@@ -85,6 +86,8 @@ public final class ClusterPlan implements Cloneable {
     public int windowSize;
     /** Where the message and token sequence numbers of each ring begin. */
     public int firstSeq;
+    /** The largest ring that does not relay its skips. */
+    public int smallRingMax = RingOptions.SMALL_RING_MAX;
     /** Whether half of the rings begin at 0 instead, as does the successor of a real ring that has lived for long. */
     public boolean restartsSeq;
     /** The first reading of every host's monotonic clock, in nanoseconds. If empty, each has a random one. */
@@ -137,6 +140,11 @@ public final class ClusterPlan implements Cloneable {
     /** Returns where the sequence numbers begin in the ring with this ring sequence number. */
     public int firstSeqOf(final long ringSeq) {
         return restartsSeq && random(14, (int) ringSeq).nextBoolean() ? 0 : firstSeq;
+    }
+
+    /** Makes half of all seeds relay skips even in small rings, which most runs have. */
+    public void varySmallRingMax() {
+        smallRingMax = random(20, 0).nextBoolean() ? 2 : smallRingMax;
     }
 
     public boolean isKnet() {
@@ -280,6 +288,7 @@ public final class ClusterPlan implements Cloneable {
                 + (tokenMs == 0 ? "" : ", token " + tokenMs)
                 + (tokenGrows || tokenMs != 0 ? "" : ", token_coefficient 0")
                 + (failRecv == FAIL_RECV ? "" : ", fail_recv_const " + failRecv)
+                + (smallRingMax == RingOptions.SMALL_RING_MAX ? "" : ", skips relayed above " + smallRingMax + " nodes")
                 + (firstSeq == 0 ? "" : ", first seq " + firstSeq)
                 + (load != null ? ", load " + load : busy ? ", busy" : "")
                 + (safe ? ", safe delivery" : "");

@@ -91,7 +91,7 @@ public final class RingRecorder implements RingListener {
     /** Called when the ring multicasts a frame. */
     public void onMulticast(final TotemFrame frame) {
         final long length = frame.bytes().byteSize();
-        if (length < TotemFrame.PAYLOAD || !frame.isOrdinaryMcast()) {
+        if (length < TotemFrame.PAYLOAD || !frame.isOrdinaryMcast() || frame.isRelayedSkip()) {
             return;
         }
         final RingId ring = frame.messageRing();

@@ -105,6 +105,11 @@ public record TotemFrame(MemorySegment bytes) {
         return (intAt(41) & 8) != 0;
     }
 
+    /** Returns whether this is a skip that its origin has learned from an acknowledgement, and does not own. */
+    boolean isRelayedSkip() {
+        return isSkip() && shortAt(37) == 0;
+    }
+
     /** Returns the sequence numbers that a skip gives up. */
     int[] skipped() {
         return IntStream.range(0, shortAt(39)).map(i -> seq() + i * shortAt(37)).toArray();

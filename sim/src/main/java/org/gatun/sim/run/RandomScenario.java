@@ -50,6 +50,7 @@ public record RandomScenario(ClusterPlan plan, int steps, boolean corrupts, bool
         final ClusterPlan plan = planOf(seed, nodes, SimWorkload.SMALL);
         plan.autoTieBreaker = drawn % 2 == 0 && random.nextInt(3) == 0 && nodes % 2 == 0;
         plan.firstSeq = ClusterPlan.pick(random, FIRST_SEQS);
+        plan.varySmallRingMax();
         final boolean losesDisks = random.nextInt(12) == 0;
         plan.load = random.nextBoolean() ? SimWorkload.BIG : SimWorkload.SMALL;
         plan.waitForAll = random.nextInt(5) == 0;

@@ -49,6 +49,7 @@ public record SafetyScenario(ClusterPlan plan, List<List<Fault>> episodes) imple
         plan.busy = random.nextInt(3) == 0;
         plan.device = !weighted && nodes % 2 == 0 && random.nextInt(3) == 0;
         plan.steadyWriters = true;
+        plan.varySmallRingMax();
         plan.twoNode = twoNode && !plan.device;
         plan.autoTieBreaker = tieBreaker && !plan.device;
         if (random.nextInt(5) == 0) {

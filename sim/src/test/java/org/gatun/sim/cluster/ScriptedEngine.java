@@ -62,6 +62,7 @@ final class ScriptedEngine extends SimEngine {
                 options.arena(),
                 bound -> bound / 2,
                 options.firstSeq(),
+                options.smallRingMax(),
                 options.network(),
                 node.capabilities,
                 node.exitNotice);

@@ -42,6 +42,8 @@ public final class ScriptedRing implements AutoCloseable {
     public long latencyNs = 50_000;
     /** Returns the additional delay of a frame to a node, in nanoseconds. */
     public ToLongBiFunction<ScriptedNode, byte[]> queueingNs = (to, bytes) -> 0;
+    /** Returns the additional delay between two nodes, in nanoseconds. */
+    public ToLongBiFunction<Integer, Integer> distanceNs = (from, to) -> 0;
     /** Called with the first int of each delivered message. */
     public DeliveryObserver onDelivery = (node, sender, value) -> {};
     /** Whether frames are recorded in {@link #wire}. */
@@ -80,7 +82,9 @@ public final class ScriptedRing implements AutoCloseable {
 
     private long transitNs(final Datagram datagram) {
         final ScriptedNode to = node(datagram.to());
-        final long delayNs = latencyNs + queueingNs.applyAsLong(to, datagram.bytes());
+        final long delayNs = latencyNs
+                + distanceNs.applyAsLong(datagram.from(), to.id)
+                + queueingNs.applyAsLong(to, datagram.bytes());
         final Hop hop = new Hop(nowNs() + delayNs, hopIds++, datagram.from(), to, datagram.bytes());
         return to.isAlive() && !loss.test(hop) ? delayNs : FaultyNetwork.NEVER;
     }

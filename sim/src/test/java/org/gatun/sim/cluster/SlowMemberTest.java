@@ -59,4 +59,40 @@ final class SlowMemberTest {
         assertEquals(installNs, cluster.lastInstallNs());
         assertTrue(longestMs < slow.ring().parameters().token() / 2, longestMs + " ms behind");
     }
+
+    /** All members own numbers when they begin to send long messages together. */
+    @ParameterizedTest
+    @CsvSource({"8000, 64000", "128000, 4000000"})
+    void shouldKeepTheSlowMemberAmong32SendersOfLongMessages(final int bytes, final int queueBytes) {
+        final ClusterPlan plan = new ClusterPlan(1, 32);
+        plan.links = 1;
+        final SimCluster cluster = new SimCluster(plan, ClusterPlan.Revision.FIRST, SimObserver.NONE);
+        cluster.fixDelay(1_000_000);
+        cluster.hosts().forEach(SimHost::start);
+        cluster.await("one ring", () -> SimCluster.isOneRing(cluster.hosts()));
+        cluster.run(SETTLE_MS);
+        cluster.hosts().forEach(host -> host.clients.sendBulk(5, 100));
+        cluster.run(100);
+        final long installNs = cluster.lastInstallNs();
+        cluster.begin(new Fault(
+                FaultKind.PORT_BYTE_RATE,
+                cluster.nowMs(),
+                Fault.OPEN,
+                List.of(3),
+                Fault.paths(plan.nodes(), (_, to) -> to == 3),
+                Fault.ALL_LINKS,
+                10_000,
+                queueBytes));
+        cluster.hosts().forEach(host -> host.clients.sendBulk(Integer.MAX_VALUE, bytes));
+        final SimHost slow = cluster.host(3);
+        final int tokenMs = slow.ring().parameters().token();
+        long longestMs = 0;
+        for (int ms = 0; ms < tokenMs; ms += 100) {
+            cluster.run(100);
+            longestMs = Math.max(
+                    longestMs, slow.ring().progress(slow.engine.nanoTime()).lagMs());
+        }
+        assertEquals(installNs, cluster.lastInstallNs());
+        assertTrue(longestMs < tokenMs / 2, longestMs + " ms behind");
+    }
 }

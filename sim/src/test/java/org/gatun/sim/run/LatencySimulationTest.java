@@ -18,8 +18,8 @@ final class LatencySimulationTest {
     private static final double REACTION = 0.05;
 
     @ParameterizedTest
-    @CsvSource({"2, 1", "3, 2", "5, 2", "6, 5", "8, 5", "16, 5"})
-    void shouldReachAllNodesWithinFiveDelaysAndWithFewerDatagramsThanPlainTotem(final int nodes, final int delays) {
+    @CsvSource({"2, 1", "3, 2", "5, 2", "6, 3", "8, 3", "16, 3"})
+    void shouldReachAllNodesWithinThreeDelaysAndWithFewerDatagramsThanPlainTotem(final int nodes, final int delays) {
         final LatencySimulation gatun = LatencySimulation.of(nodes, ClusterPlan.Engine.GATUN);
         assertEquals(delays, gatun.median(), REACTION, gatun::toString);
         assertTrue(gatun.datagrams()
@@ -27,7 +27,7 @@ final class LatencySimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, 5, 200, 2", "8, 8, 200, 4", "5, 3, 8000, 3", "3, 1, 70000, 2"})
+    @CsvSource({"5, 5, 200, 2", "8, 8, 200, 2.6", "5, 3, 8000, 3", "8, 8, 8000, 4", "3, 1, 70000, 2"})
     void shouldKeepTheLatencyForWritersThatWait(
             final int nodes, final int writers, final int bytes, final double delays) {
         final WriterSimulation result = WriterSimulation.of(nodes, ClusterPlan.Engine.GATUN, writers, bytes);
@@ -35,7 +35,7 @@ final class LatencySimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"32, 1, 8000, 2", "32, 32, 200, 4", "8, 1, 128000, 2.2"})
+    @CsvSource({"32, 1, 8000, 2", "32, 32, 200, 3", "8, 1, 128000, 2.2"})
     @Tag("full")
     void shouldKeepThatLatencyInLargerRuns(final int nodes, final int writers, final int bytes, final double delays) {
         shouldKeepTheLatencyForWritersThatWait(nodes, writers, bytes, delays);

@@ -71,7 +71,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
                 layer,
                 new RingCounters(),
                 new RingEventListener() {},
-                new RingOptions(arena, bound -> 0, _ -> 0, this, EXTENSIONS, null));
+                new RingOptions(arena, bound -> 0, _ -> 0, RingOptions.SMALL_RING_MAX, this, EXTENSIONS, null));
         layer.bind(ring, this, counters);
     }
 

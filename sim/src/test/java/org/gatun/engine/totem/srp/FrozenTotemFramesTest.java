@@ -47,8 +47,15 @@ import org.junit.jupiter.api.Test;
  * Frames whose content depends on timers are decoded and encoded again. The ring must send all others byte for byte.
  */
 final class FrozenTotemFramesTest {
-    private static final Set<String> TIMED =
-            Set.of("join", "merge-detect", "commit-token", "token", "parked-token", "probe");
+    private static final Set<String> TIMED = Set.of(
+            "join",
+            "merge-detect",
+            "commit-token",
+            "token",
+            "parked-token",
+            "probe",
+            "late-token",
+            "relaying-merge-detect");
     private static final int NODES = 6;
     private static final int DATAGRAM_LENGTH = 200;
 
@@ -77,6 +84,7 @@ final class FrozenTotemFramesTest {
         form(5, 6);
         sendInLargeRing();
         restartAfterExit();
+        relaySkips();
         isolate();
 
         final FrozenFrames frozen = new FrozenFrames("totem.txt", sent, this::describe);
@@ -221,6 +229,25 @@ final class FrozenTotemFramesTest {
         keep("commit-token", frame -> frame.type() == TotemHeader.COMMIT_TOKEN && frame.commitToken().index == NODES);
     }
 
+    /** Node 6 answers late. */
+    private void relaySkips() {
+        form(NODES);
+        cluster.queueingNs = (to, _) -> to.id == NODES ? 5 * ScriptedRing.MS : 0;
+        for (final int sender : new int[] {2, 3, 4, 2, 3, 4, 4}) {
+            cluster.node(sender).send(80 + sender);
+            cluster.run(50);
+        }
+        cluster.run(500);
+        cluster.queueingNs = (_, _) -> 0;
+        keep(
+                "relaying-acknowledgement",
+                frame -> frame.to() == 0
+                        && envelopeType(frame.bytes()) == ExtensionEnvelope.ACKNOWLEDGEMENT
+                        && frame.bytes().length > sent.get("acknowledgement").length);
+        keep("late-token", frame -> frame.type() == TotemHeader.ORF_TOKEN && frame.orfToken().late != 0);
+        keep("relaying-merge-detect", frame -> frame.type() == TotemHeader.MERGE_DETECT);
+    }
+
     private void isolate() {
         cluster.wire.clear();
         cluster.loss = hop -> hop.to().id == 4 || hop.from() == 4;
@@ -310,14 +337,15 @@ final class FrozenTotemFramesTest {
         assertTrue(token.decode(frame));
         token.encode(frame.nodeId());
         return "TOKEN seq=%d parked=%s rotations=%d delays=%d confirmed=%d rotationUs=%d reservations=%s"
-                .formatted(
-                        token.seq,
-                        token.parked,
-                        token.rotations,
-                        token.delays,
-                        token.confirmed,
-                        token.rotationUs,
-                        reservations(token.reservations));
+                        .formatted(
+                                token.seq,
+                                token.parked,
+                                token.rotations,
+                                token.delays,
+                                token.confirmed,
+                                token.rotationUs,
+                                reservations(token.reservations))
+                + (token.late == 0 ? "" : " late=" + token.late);
     }
 
     private static List<String> reservations(final ReservationTable table) {

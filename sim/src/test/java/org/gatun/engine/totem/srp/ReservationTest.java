@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,7 +43,7 @@ final class ReservationTest {
         return form(cluster);
     }
 
-    private static ScriptedRing form(final ScriptedRing cluster) {
+    static ScriptedRing form(final ScriptedRing cluster) {
         cluster.nodes.forEach(node -> cluster.form(node.id));
         cluster.run(2000);
         for (final ScriptedNode node : cluster.nodes) {
@@ -128,7 +129,7 @@ final class ReservationTest {
         return bytes[3] == TotemHeader.HOLD_CANCEL ? ExtensionEnvelope.frameType(frame(bytes)) : ExtensionEnvelope.NONE;
     }
 
-    private static boolean isAcknowledgement(final byte[] bytes) {
+    static boolean isAcknowledgement(final byte[] bytes) {
         return envelope(bytes) == ExtensionEnvelope.ACKNOWLEDGEMENT;
     }
 
@@ -373,10 +374,11 @@ final class ReservationTest {
         }
     }
 
-    @Test
-    void shouldReserveNothingWithAMemberOfAnEarlierVersion() {
+    @ParameterizedTest
+    @EnumSource(names = {"RESERVATIONS", "RELAYED_SKIPS"})
+    void shouldReserveNothingWithAMemberOfAnEarlierVersion(final ProtocolExtension lacking) {
         try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
-            cluster.node(3).capabilities.remove(ProtocolExtension.RESERVATIONS);
+            cluster.node(3).capabilities.remove(lacking);
             takeTurns(form(cluster), 1, 2, 3, 2);
             assertSameRingAndOrder(cluster);
             cluster.nodes.forEach(node -> assertEquals(0, node.statistic("engine.reserved_frames")));

@@ -16,6 +16,9 @@ public final class SortQueue {
 
     private final PooledFrame[] frames = new PooledFrame[SIZE];
     private final int[] misses = new int[SIZE];
+    /** One bit for each slot, set while it holds a skip. */
+    private final long[] skips = new long[SIZE / Long.SIZE];
+
     private int head;
 
     public SortQueue(final int head) {
@@ -49,7 +52,19 @@ public final class SortQueue {
     /** Empties the slot of a sequence number in range and transfers ownership of its frame to the caller. */
     public void take(final int seq) {
         check(contains(seq), "a message that is taken is present");
-        frames[seq & MASK] = null;
+        empty(seq);
+    }
+
+    /** Records that a stored frame is a skip. */
+    public void markSkip(final int seq) {
+        check(contains(seq), "a skip is stored before it is reported");
+        skips[(seq & MASK) / Long.SIZE] |= 1L << seq;
+    }
+
+    /** Returns a mask with bit i set if {@code base + i} is a stored skip. The base must be a multiple of 64. */
+    public long skips(final int base) {
+        final int freed = Math.max(0, head - base);
+        return inRange(base + Long.SIZE - 1) ? skips[(base & MASK) / Long.SIZE] & -1L << freed : 0;
     }
 
     /** Returns the miss count of a sequence number in range that has no frame yet. */
@@ -83,8 +98,13 @@ public final class SortQueue {
         final PooledFrame frame = frames[seq & MASK];
         if (frame != null) {
             frame.free();
-            frames[seq & MASK] = null;
+            empty(seq);
         }
         misses[seq & MASK] = 0;
+    }
+
+    private void empty(final int seq) {
+        frames[seq & MASK] = null;
+        skips[(seq & MASK) / Long.SIZE] &= ~(1L << seq);
     }
 }

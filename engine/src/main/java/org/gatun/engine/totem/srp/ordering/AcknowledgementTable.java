@@ -7,7 +7,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
  * Records which messages each member of the installed ring holds, and decides whether a quorum holds one. A member's
- * entry is its aru and a mask of the next 64 numbers, like a selective acknowledgement in TCP. Entries only grow, so
+ * entry is its aru and a mask of the next 64 numbers, like a selective acknowledgement in TCP, and one number at any distance. Entries only grow, so
  * late, reordered and replayed acknowledgements do no harm. Confined to the ring thread; does not allocate.
  */
 public final class AcknowledgementTable {
@@ -16,6 +16,7 @@ public final class AcknowledgementTable {
     private final int[] votes = new int[NodeSet.MAX];
     private final int[] arus = new int[NodeSet.MAX];
     private final long[] masks = new long[NodeSet.MAX];
+    private final int[] singles = new int[NodeSet.MAX];
 
     private long quorum;
     private boolean isQuorumWithAnyOther;
@@ -29,6 +30,7 @@ public final class AcknowledgementTable {
     void reset(final int seq) {
         Arrays.fill(arus, seq);
         Arrays.fill(masks, 0);
+        Arrays.fill(singles, seq);
         confirmed = seq;
         setRule(QuorumRule.NONE);
     }
@@ -54,11 +56,18 @@ public final class AcknowledgementTable {
         }
     }
 
+    /** Records that a member holds one message. */
+    public void acknowledgeSingle(final int nodeId, final int seq) {
+        final int member = ring.members().indexOf(nodeId);
+        singles[member] += Math.max(0, seq - singles[member]);
+    }
+
     /** Records that all members have the frames up to a number. That also keeps old entries from wrapping around. */
     void acknowledgeForAll(final int seq) {
         confirm(seq);
         for (int member = 0; member < ring.members().size(); member++) {
             merge(member, seq, 0);
+            singles[member] += Math.max(0, seq - singles[member]);
         }
     }
 
@@ -79,7 +88,8 @@ public final class AcknowledgementTable {
 
     /** Returns whether the member at a position has acknowledged a number. */
     public boolean hasAcknowledged(final int member, final int seq) {
-        return seq - arus[member] <= 0 || (shift(masks[member], seq - arus[member] - 1) & 1) != 0;
+        final boolean isInMask = (shift(masks[member], seq - arus[member] - 1) & 1) != 0;
+        return seq - arus[member] <= 0 || isInMask || seq == singles[member];
     }
 
     /** Records that a quorum holds each message up to a number, as it does those that any member has delivered. */
@@ -93,7 +103,7 @@ public final class AcknowledgementTable {
     }
 
     /** Returns whether a quorum is known to hold a message, given that its sender and this node do. */
-    boolean isHeldByQuorum(final int seq, final int sender) {
+    public boolean isHeldByQuorum(final int seq, final int sender) {
         if (seq - confirmed <= 0) {
             return true;
         }

@@ -166,6 +166,11 @@ public final class RingContext {
         return ProtocolExtension.RESERVATIONS.isIn(committedCapabilities);
     }
 
+    /** Returns true if the installed ring is so large that each sender collects the skips and acknowledgements, and relays them. */
+    public boolean relaysSkips() {
+        return members.size() > options.smallRingMax();
+    }
+
     /** Returns true if the members of the ring {@link #id} keep what they recover, and so free its frames during the recovery. */
     public boolean slidesRecoveryWindow() {
         return ProtocolExtension.SAFE_DELIVERY.isIn(committedCapabilities);

@@ -16,6 +16,8 @@ import org.gatun.engine.totem.TransportControl;
  *     number, and ring sequence numbers that cannot be persisted.
  * @param firstSeq returns where message, token and probe sequence numbers begin, given the ring sequence number.
  *     Must be 0 for compatibility with corosync. Tests use other values, the same on all nodes, to start near a wrap-around.
+ * @param smallRingMax the largest ring whose members multicast their skips and acknowledgements. Must be the same on all nodes:
+ *     {@link #SMALL_RING_MAX}, or less in tests.
  * @param network the management side of the transport
  * @param capabilities the extensions that this node offers. With none, its frames are those of C corosync.
  * @param exitNotice the notice that will be sent when this engine has exited, or {@code null} if none will be
@@ -24,6 +26,10 @@ public record RingOptions(
         Arena arena,
         IntUnaryOperator random,
         LongToIntFunction firstSeq,
+        int smallRingMax,
         TransportControl network,
         Set<ProtocolExtension> capabilities,
-        ExitNotice exitNotice) {}
+        ExitNotice exitNotice) {
+    /** Multicasts from all to all save a delay, but their datagrams grow with the square of the members. */
+    public static final int SMALL_RING_MAX = 5;
+}

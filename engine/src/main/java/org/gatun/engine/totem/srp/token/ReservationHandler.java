@@ -1,6 +1,7 @@
 package org.gatun.engine.totem.srp.token;
 
 import java.util.Arrays;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
@@ -52,6 +53,9 @@ final class ReservationHandler {
     /** The rest of this rotation and the whole next one, in which a busy member can renew its demand. */
     private static final int BUSY_ROTATIONS = 2;
 
+    /** The fewest numbers for each owner of a range. */
+    private static final int ROUNDS = 8;
+
     /** The {@link #credit} after a request has been refused. */
     private static final int REFUSED = -1;
 
@@ -61,7 +65,11 @@ final class ReservationHandler {
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
     private final McastSender sender;
-    private final ReservationPolicy policy = new ReservationPolicy();
+    private final SkipRelay relay;
+    private final AnswerTimer answers;
+    private final ReservationPolicy policy;
+    /** The owner of a reservation for one request. */
+    private final int[] requester = new int[1];
     /** The representative's table, or the latest copy of it. */
     private final ReservationTable table = new ReservationTable();
 
@@ -83,8 +91,15 @@ final class ReservationHandler {
     /** How many more messages the representative may admit before its next visit, or {@link #REFUSED}. */
     private int credit;
 
-    ReservationHandler(final RingContext ring, final ReceiveWindow receiveWindow, final McastSender sender) {
+    ReservationHandler(
+            final RingContext ring,
+            final ReceiveWindow receiveWindow,
+            final McastSender sender,
+            final SkipRelay relay) {
         this.ring = ring;
+        this.relay = relay;
+        this.answers = new AnswerTimer(ring, receiveWindow.acknowledgements);
+        this.policy = new ReservationPolicy(ring);
         this.receiveWindow = receiveWindow;
         this.sender = sender;
         this.control = new Frame(ring.options.arena().allocate(CONTENT + ReservationTable.LENGTH_MAX, 8));
@@ -94,6 +109,7 @@ final class ReservationHandler {
         state = State.ROTATING;
         table.clear();
         policy.clear();
+        answers.beginRing();
         demand = 0;
         clearRequests();
     }
@@ -157,6 +173,7 @@ final class ReservationHandler {
         }
         credit = ring.parameters().isWindowSizeSet() ? ring.parameters().windowSize() : NUMBERS_MAX;
         adopt(token.reservations);
+        reportLateMembers(token, nowNs);
         // One visit may overtake a grant. A second one shows that requests do not reach the representative.
         unservedVisits = token.parked && sender.hasBacklog() ? unservedVisits + 1 : 0;
         token.rotations = Math.max(token.rotations, isBusy || unservedVisits > 1 ? BUSY_ROTATIONS : 0);
@@ -168,6 +185,15 @@ final class ReservationHandler {
         skipUpTo(token.seq, nowNs);
         raiseSeq(token);
         return ring.isRep() && isIdle;
+    }
+
+    private void reportLateMembers(final OrfToken token, final long nowNs) {
+        answers.update(nowNs);
+        token.late |= answers.takeLate();
+        if (ring.isRep()) {
+            policy.onLate(token.late);
+            token.late = 0;
+        }
     }
 
     /** Continues the visit of a token that the representative has held, and unparks it if this node needs it. */
@@ -197,6 +223,10 @@ final class ReservationHandler {
 
     /** Writes the reservations into a token that is about to be sent, or held if {@code isSent} is false. */
     void endVisit(final OrfToken token, final boolean isSent, final long nowNs) {
+        // Loss makes the token number most messages, so those must show it too.
+        if (sender.hasSentNew() && isActive() && ring.supports(ProtocolExtension.RELAYED_SKIPS)) {
+            timeAnswers(token.seq, nowNs);
+        }
         skipUnused(nowNs);
         table.prune(receiveWindow.aru());
         if (!token.parked) {
@@ -261,16 +291,28 @@ final class ReservationHandler {
     private boolean useNumbers(final long nowNs) {
         boolean hasSent = false;
         for (int entry = 0; entry < table.size(); entry++) {
+            if (table.ownerCount(entry) > ReservationPolicy.FEW_OWNERS && sender.queuedFrames() > 1) {
+                // It requests a range of its own instead.
+                skip(entry, table.last(entry), nowNs);
+            }
             for (int seq = nextUnused(entry, ring.myId);
                     SequenceNumbers.lessOrEqual(seq, table.last(entry));
                     seq = nextUnused(entry, ring.myId)) {
                 if (!sender.sendReserved(seq, nowNs)) {
                     return hasSent;
                 }
+                timeAnswers(seq, nowNs);
                 hasSent = true;
             }
         }
         return hasSent;
+    }
+
+    private void timeAnswers(final int seq, final long nowNs) {
+        final Frame frame = receiveWindow.frame(seq);
+        if (frame != null && requestsAcknowledgements(frame)) {
+            answers.onSent(seq, nowNs);
+        }
     }
 
     /** The representative holds the token for up to one probe timeout, and a rotation takes up to another. */
@@ -284,23 +326,51 @@ final class ReservationHandler {
         unservedVisits++;
     }
 
-    /** Skips the numbers for which other members wait: those below a used number, or before the final reservation. */
+    /** Skips the numbers for which other members wait: those below a used number, or in a reservation that has been replaced. */
     void skipUnused(final long nowNs) {
+        answers.update(nowNs);
         skipUpTo(receiveWindow.highSeq(), nowNs);
     }
 
     private void skipUpTo(final int used, final long nowNs) {
-        if (table.size() == 0 || ring.state() != RingState.OPERATIONAL) {
-            return;
+        for (int entry = 0; entry < table.size() && ring.state() == RingState.OPERATIONAL; entry++) {
+            skip(entry, isReplaced(entry) ? table.last(entry) : used, nowNs);
         }
-        final int limit = SequenceNumbers.max(used, table.first(table.size() - 1) - 1);
-        for (int entry = 0; entry < table.size(); entry++) {
-            final int end = SequenceNumbers.min(limit, table.last(entry));
+    }
+
+    /**
+     * Returns whether the next message will have a number beyond an entry. That does not follow from the request of a slow member,
+     * after which the same owners continue. They use their earlier numbers meanwhile, instead of waiting for its message. In a ring that
+     * relays skips, a new owner collects those with its first message.
+     */
+    private boolean isReplaced(final int entry) {
+        final int latest = table.size() - 1;
+        final boolean mayContinue = table.ownerCount(entry) == table.ownerCount(latest) || ring.relaysSkips();
+        return entry < latest && !(mayContinue && table.positionOf(latest, ring.myId) >= 0);
+    }
+
+    /** Multicasts a skip of this node's unused numbers in an entry, up to a limit. */
+    private void skip(final int entry, final int limit, final long nowNs) {
+        final int seq = nextUnused(entry, ring.myId);
+        final int count = countUpTo(entry, seq, limit);
+        if (count > 0) {
+            sender.skip(seq, table.ownerCount(entry), count, nowNs);
+        }
+    }
+
+    /** Like {@link #skip} for all entries, but leaves it to the sender of a message to relay the skips. */
+    private void withholdSkips(final int used) {
+        boolean isInOrder = true;
+        for (int entry = 0; entry < table.size() && isInOrder; entry++) {
             final int seq = nextUnused(entry, ring.myId);
-            if (SequenceNumbers.lessOrEqual(seq, end)) {
-                sender.skip(seq, table.ownerCount(entry), (end - seq) / table.ownerCount(entry) + 1, nowNs);
-            }
+            final int count = countUpTo(entry, seq, used);
+            isInOrder = count <= 0 || relay.withhold(seq, table.ownerCount(entry), count);
         }
+    }
+
+    /** Returns how many numbers of an entry the owner of {@code seq} has from there to a limit; 0 or less if it has none. */
+    private int countUpTo(final int entry, final int seq, final int limit) {
+        return Math.floorDiv(SequenceNumbers.min(limit, table.last(entry)) - seq, table.ownerCount(entry)) + 1;
     }
 
     /** Returns a node's lowest number in an entry for which no frame is known here, or a number beyond the entry. */
@@ -331,12 +401,21 @@ final class ReservationHandler {
         }
         table.prune(receiveWindow.aru());
         serveRequests();
+        if (McastMessage.isSafe(frame)) {
+            policy.onCostlyMessage();
+        }
         // The frames of a long message count as one.
-        final int requests = McastMessage.ACKNOWLEDGE_TO_SENDER | McastMessage.ACKNOWLEDGE_TO_ALL;
-        if (McastMessage.isUniform(frame) ? McastMessage.hasFlag(frame, requests) : !McastMessage.isSkip(frame)) {
+        if (McastMessage.isUniform(frame) ? requestsAcknowledgements(frame) : !McastMessage.isSkip(frame)) {
             onSender(McastMessage.systemFrom(frame));
         }
+        if (isParked() && ring.relaysSkips() && McastMessage.isUniform(frame)) {
+            withholdSkips(McastMessage.seq(frame));
+        }
         return isParked() || table.size() > 0;
+    }
+
+    private static boolean requestsAcknowledgements(final Frame frame) {
+        return McastMessage.hasFlag(frame, McastMessage.ACKNOWLEDGE_TO_SENDER | McastMessage.ACKNOWLEDGE_TO_ALL);
     }
 
     /** Learns the table in a grant, and returns whether the frame was valid. */
@@ -403,7 +482,7 @@ final class ReservationHandler {
             final boolean isWindowFull = table.size() > 1
                     && policy.ownerCount() == 0
                     && inFlight >= ring.parameters().windowSize();
-            if (table.remaining() <= 1 || isWindowFull) {
+            if (table.remaining(1) <= 1 || isWindowFull) {
                 return;
             }
             lastServed = (lastServed + 1) % ring.members().size();
@@ -433,14 +512,17 @@ final class ReservationHandler {
         if (hasNumber(nodeId)) {
             return false;
         }
+        if (wanted != 1) {
+            policy.onCostlyMessage();
+        }
         // A refused node must own the next reservation, which may again take all the credit.
         policy.onRequest(nodeId);
-        if (table.remaining() == 0 || credit <= 0) {
+        if (table.remaining(1) == 0 || credit <= 0) {
             credit = REFUSED;
             return false;
         }
-        if (policy.ownerCount() == 0) {
-            reserve(count, 1);
+        if (!canAddRange() || policy.isSlow(nodeId)) {
+            reserveFor(nodeId, count);
             return true;
         }
         // The table is empty if a long message has used up the last range.
@@ -449,7 +531,7 @@ final class ReservationHandler {
         if (hasPreferredOwners()) {
             announce(extend());
         } else {
-            reserve(rangeLength(), policy.ownerCount());
+            announce(addRange());
         }
         return true;
     }
@@ -477,7 +559,7 @@ final class ReservationHandler {
                 announce(extend());
             }
         } else if (table.size() <= 1) {
-            reserve(rangeLength(), policy.ownerCount());
+            announce(addRange());
         }
     }
 
@@ -486,28 +568,41 @@ final class ReservationHandler {
         final int count = policy.ownerCount();
         boolean isSame = table.size() > 0 && table.ownerCount(table.size() - 1) == count;
         for (int i = 0; isSame && i < count; i++) {
-            isSame = table.positionOf(table.size() - 1, policy.senders()[i]) >= 0;
+            isSame = table.positionOf(table.size() - 1, policy.owners()[i]) >= 0;
         }
         return isSame;
     }
 
     /** A range is one flow control window, unless its owners have run out of that. Unused numbers cost skips. */
     private int rangeLength() {
-        return Math.clamp(
-                Math.max(demand, ring.parameters().windowSize()), ReservationTable.OWNERS_MAX, maxRangeLength());
+        final int least = Math.max(ring.parameters().windowSize(), ROUNDS * policy.ownerCount());
+        return Math.clamp(Math.max(demand, least), ReservationPolicy.FEW_OWNERS, maxRangeLength());
     }
 
     /** An owner must be able to skip a range with one frame. */
     private int maxRangeLength() {
         return ring.parameters().isWindowSizeSet()
-                ? Math.clamp(ring.parameters().windowSize(), ReservationTable.OWNERS_MAX, McastMessage.SKIP_MAX)
+                ? Math.clamp(ring.parameters().windowSize(), ReservationPolicy.FEW_OWNERS, McastMessage.SKIP_MAX)
                 : McastMessage.SKIP_MAX;
     }
 
-    private void reserve(final int length, final int ownerCount) {
+    /** Reserves numbers for a node that is no owner. The owners get the range after those. */
+    private void reserveFor(final int nodeId, final int count) {
         final int end = table.end(receiveWindow.highSeq());
-        table.add(end + 1, end + length, policy.senders(), ownerCount);
-        announce(length);
+        requester[0] = nodeId;
+        table.add(end + 1, end + count, requester, 1);
+        announce(canAddRange() ? count + addRange() : count);
+    }
+
+    private boolean canAddRange() {
+        return policy.ownerCount() > 0 && table.remaining(policy.ownerCount()) > 0;
+    }
+
+    /** Appends a range for the owners that the policy prefers, and returns its length. */
+    private int addRange() {
+        final int end = table.end(receiveWindow.highSeq());
+        table.add(end + 1, end + rangeLength(), policy.owners(), policy.ownerCount());
+        return rangeLength();
     }
 
     /** Extends the final reservation to one range beyond the numbers in use, and returns by how many numbers. */

@@ -20,7 +20,7 @@ package org.gatun.engine.totem.srp.wire;
  * delivered even if an earlier message is missing and its sender is not in the transitional configuration. A
  * <em>uniform</em> message is delivered only once a quorum holds it. Its <em>dependency</em> is the highest number that its
  * sender had delivered or used for a message. A <em>skip</em> gives up {@code count} reserved numbers: its own, and the next
- * ones at intervals of {@code stride}.
+ * ones at intervals of {@code stride}. With a stride of 0, its sender only repeats the skip of an owner.
  *
  * <p>Source: corosync exec/totemsrp.c, struct mcast.
  */

@@ -27,6 +27,7 @@ import java.lang.foreign.MemorySegment;
  *       8     4  confirmed     u32     see {@link #confirmed}; omitted with the next fields if all are empty
  *      12     4  rotation_us   u32     see {@link #rotationUs}
  *      16     n  reservations  struct  {@link ReservationTable}
+ *    16+n     8  late          u64     see {@link #late}; omitted if 0
  * </pre>
  */
 public final class OrfToken {
@@ -41,7 +42,7 @@ public final class OrfToken {
     private static final int ROTATION_US = CONFIRMED + Integer.BYTES;
     private static final int RESERVATIONS = ROTATION_US + Integer.BYTES;
     public static final int LENGTH_MAX =
-            LENGTH + ENTRIES_MAX * ENTRY_LENGTH + RESERVATIONS + ReservationTable.LENGTH_MAX;
+            LENGTH + ENTRIES_MAX * ENTRY_LENGTH + RESERVATIONS + ReservationTable.LENGTH_MAX + Long.BYTES;
     private static final int SEQ = 13;
     private static final int TOKEN_SEQ = 17;
     private static final int ARU = 21;
@@ -77,6 +78,8 @@ public final class OrfToken {
     public int rotationUs;
     /** The number up to which a quorum is known to hold all messages, or 0 if that is unknown. */
     public int confirmed;
+    /** For the representative: the members that have answered a message late, one bit for each position in the ring modulo 64. */
+    public long late;
 
     public final ReservationTable reservations = new ReservationTable();
 
@@ -126,7 +129,8 @@ public final class OrfToken {
         rotations = extended ? frame.getShort(end + ROTATIONS) : 0;
         confirmed = reserves ? frame.getInt(end + CONFIRMED) : 0;
         rotationUs = reserves ? frame.getInt(end + ROTATION_US) : 0;
-        reservations.decode(frame, reserves ? end + RESERVATIONS : frame.length());
+        final int tableEnd = reservations.decode(frame, reserves ? end + RESERVATIONS : frame.length());
+        late = frame.length() - tableEnd >= Long.BYTES ? frame.getLong(tableEnd) : 0;
         for (int i = 0; i < count; i++) {
             final int entry = LENGTH + i * ENTRY_LENGTH;
             entryRep[i] = frame.getInt(entry);
@@ -161,12 +165,18 @@ public final class OrfToken {
         encoded.putShort(end + PARKED, parked ? 1 : 0);
         encoded.putShort(end + ROTATIONS, rotations);
         encoded.putInt(end + DELAYS, delays);
-        if (confirmed == 0 && rotationUs == 0 && reservations.size() == 0) {
+        final boolean hasNoReservations = reservations.size() == 0 && late == 0;
+        if (confirmed == 0 && rotationUs == 0 && hasNoReservations) {
             return end + CONFIRMED;
         }
         encoded.putInt(end + CONFIRMED, confirmed);
         encoded.putInt(end + ROTATION_US, rotationUs);
-        return reservations.encode(encoded, end + RESERVATIONS);
+        final int tableEnd = reservations.encode(encoded, end + RESERVATIONS);
+        if (late == 0) {
+            return tableEnd;
+        }
+        encoded.putLong(tableEnd, late);
+        return tableEnd + Long.BYTES;
     }
 
     /** Changes {@link #delays} in a frame that this node has encoded, if it is an ORF token that counts them. */

@@ -7,27 +7,26 @@ package org.gatun.engine.totem.srp.wire;
  *  offset  size  field   type   meaning
  *       0     4  first   u32    the first number, which belongs to the first owner
  *       4     4  last    u32    the last number
- *       8     4  k       u32    the number of owners, 1 to 5
+ *       8     4  k       u32    the number of owners, 1 to 32
  *      12   4*k  owners  u32[]  node ids
  * </pre>
  * Does not allocate. Not thread-safe.
  */
 public final class ReservationTable {
-    /**
-     * The most owners of one range. Of k random senders, (k - 1) / 2 must skip a number for each message. Five is the
-     * largest ring that is meant to deliver within two one-way delays. There, skips already double the datagrams.
-     */
-    public static final int OWNERS_MAX = 5;
+    /** The most owners of one range. Of k random senders, (k - 1) / 2 must skip a number for each message. */
+    public static final int OWNERS_MAX = 32;
 
-    /** A token with this many entries and a full retransmit list still fits the base MTU of RFC 8899, 1200 bytes. */
+    /** A token with so many entries and owners in all, and a full retransmit list, still fits the base MTU of RFC 8899, 1200 bytes. */
     private static final int ENTRIES_MAX = 16;
+
+    private static final int ALL_OWNERS_MAX = 108;
 
     private static final int LAST = 4;
     private static final int OWNER_COUNT = 8;
     private static final int OWNERS = 12;
 
     /** The length of a full table in bytes. */
-    public static final int LENGTH_MAX = Integer.BYTES + ENTRIES_MAX * (OWNERS + OWNERS_MAX * Integer.BYTES);
+    public static final int LENGTH_MAX = Integer.BYTES + ENTRIES_MAX * OWNERS + ALL_OWNERS_MAX * Integer.BYTES;
 
     private final int[] firsts = new int[ENTRIES_MAX];
     private final int[] lasts = new int[ENTRIES_MAX];
@@ -39,9 +38,13 @@ public final class ReservationTable {
         return size;
     }
 
-    /** Returns how many more entries fit. */
-    public int remaining() {
-        return ENTRIES_MAX - size;
+    /** Returns how many more entries with so many owners fit. */
+    public int remaining(final int ownerCount) {
+        int room = ALL_OWNERS_MAX;
+        for (int entry = 0; entry < size; entry++) {
+            room -= ownerCounts[entry];
+        }
+        return Math.min(ENTRIES_MAX - size, room / ownerCount);
     }
 
     public void clear() {
@@ -132,19 +135,21 @@ public final class ReservationTable {
         return at;
     }
 
-    /** Decodes the table at an offset of a frame. A malformed or missing table is read as an empty one. */
-    public void decode(final Frame frame, final int offset) {
+    /** Decodes the table at an offset of a frame, and returns the offset of its end. A malformed or missing table is read as an empty one that ends with the frame. */
+    public int decode(final Frame frame, final int offset) {
         size = 0;
         int at = offset + Integer.BYTES;
         final int count = at <= frame.length() ? frame.getInt(offset) : 0;
         if (count < 0 || count > ENTRIES_MAX) {
-            return;
+            return frame.length();
         }
+        int room = ALL_OWNERS_MAX;
         for (int entry = 0; entry < count; entry++) {
             final int k = at + OWNERS <= frame.length() ? frame.getInt(at + OWNER_COUNT) : 0;
-            if (k < 1 || k > OWNERS_MAX || at + OWNERS + k * Integer.BYTES > frame.length()) {
-                return;
+            if (k < 1 || k > Math.min(OWNERS_MAX, room) || at + OWNERS + k * Integer.BYTES > frame.length()) {
+                return frame.length();
             }
+            room -= k;
             firsts[entry] = frame.getInt(at);
             lasts[entry] = frame.getInt(at + LAST);
             ownerCounts[entry] = k;
@@ -154,5 +159,6 @@ public final class ReservationTable {
             }
         }
         size = count;
+        return at;
     }
 }
