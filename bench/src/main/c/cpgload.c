@@ -7,8 +7,6 @@
  *       open loop with Poisson arrivals, INTERVAL apart on average; a random other node replies to each message
  *   cpgload flood GROUP SIZE WARM SECONDS INTERVAL NODES
  *       node 2 sends as fast as flow control allows, and every node counts deliveries; INTERVAL is ignored
- *   cpgload times GROUP SIZE WARM SECONDS PAUSE NODES
- *       node 2 sends isolated messages, and every node notes when it receives them
  *   cpgload rings GROUP SECONDS   reports each new ring, and exits after SECONDS without one
  *
  * PAUSE and INTERVAL are in microseconds. PAUSE is the time from a delivery to the next send. Each measurement warms up
@@ -16,10 +14,10 @@
  * the process blocks in ppoll() on its CPG descriptor, also under flow control.
  *
  * rings prints "ready" after joining, and then "time=NANOSECONDS nodes=COUNT" for each ring.
- * poisson, flood and times run on the nodes 1 to NODES, start when all have joined, print one line, and run until killed.
+ * poisson and flood run on the nodes 1 to NODES, start when all have joined, print one line, and run until killed.
  * poisson prints two numbers per message: the nanoseconds from its scheduled send time to self-delivery, and to the
  * reply. If either is still missing STALL_MS after the end, it prints the time waited, negated. flood prints the
- * deliveries per second. times prints two numbers per message: the times of its send call and of its delivery.
+ * deliveries per second.
  * own prints one line of NAME=VALUE pairs: count, seconds, retries (the number of CS_ERR_TRY_AGAIN results) and exact
  * percentiles in nanoseconds. On failure, every mode prints "error=..." and exits with status 1.
  */
@@ -42,7 +40,7 @@
 #define STALL_MS 10000
 #define SENDER 2
 
-enum kind { OWN = 1, BULK, PING, PONG, TIMED, END };
+enum kind { OWN = 1, BULK, PING, PONG };
 
 /* Message header; the rest is padding. In PING and PONG, pid is the id of the addressed node. */
 struct mark { uint32_t kind; uint32_t pid; uint64_t index; };
@@ -55,7 +53,7 @@ static struct { uint64_t *ns; size_t count, room; } samples;
 static cpg_handle_t handle;
 static int descriptor;
 static uint32_t my_node, my_pid;
-static int telling, ended;
+static int telling;
 static size_t group_size;
 static uint64_t bulk_received, replies;
 static uint64_t last_own;
@@ -149,11 +147,6 @@ static void on_deliver(cpg_handle_t h, const struct cpg_name *group, uint32_t no
 		replies++, pings[m.index].trip_ns = (int64_t)(now_ns() - pings[m.index].due);
 	} else if (m.kind == OWN && node == my_node && pid == my_pid) {
 		last_own = m.index;
-	} else if (m.kind == TIMED) {
-		const uint64_t now = now_ns();
-		record(m.index), record(now);
-	} else if (m.kind == END) {
-		ended = 1;
 	}
 }
 
@@ -287,28 +280,11 @@ static double flood(size_t size, double seconds)
 	return (double)(bulk_received - before) * 1e9 / (double)(now_ns() - start);
 }
 
-/* The index of each message is the time of its send call. */
-static void isolated(size_t size, double warm, double seconds, unsigned pause)
-{
-	const uint64_t start = now_ns() + (uint64_t)(warm * 1e9), end = start + (uint64_t)(seconds * 1e9);
-	while (my_node == SENDER && now_ns() < end)
-		if (!pump_ns(pause * INT64_C(1000)))
-			reply((struct mark){ .kind = TIMED, .index = now_ns() }, size);
-	if (my_node == SENDER)
-		usleep(pause), reply((struct mark){ .kind = END }, size);
-	while (!ended)
-		pump(-1);
-	for (size_t i = 0; i < samples.count; i += 2)
-		if (samples.ns[i] >= start)
-			printf("%" PRIu64 " %" PRIu64 " ", samples.ns[i], samples.ns[i + 1]);
-	printf("\n");
-}
-
 int main(int argc, char **argv)
 {
 	if (argc < 3)
 		fail("usage: cpgload own GROUP SIZE WARM SECONDS [PAUSE [NODES]], or rings GROUP SECONDS, "
-		     "or poisson|flood|times GROUP SIZE WARM SECONDS INTERVAL NODES");
+		     "or poisson|flood GROUP SIZE WARM SECONDS INTERVAL NODES");
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	const char *mode = argv[1];
 	const unsigned nodes = argc == 8 ? strtoul(argv[7], NULL, 10) : 0;
@@ -333,8 +309,6 @@ int main(int argc, char **argv)
 		poisson(size, warm, seconds, pause, nodes);
 	else if (!strcmp(mode, "flood") && nodes > 1)
 		flood(size, warm), printf("%.1f\n", flood(size, seconds));
-	else if (!strcmp(mode, "times") && pause > 0 && nodes > 1)
-		isolated(size, warm, seconds, pause);
 	else
 		fail("no such mode, no interval or too few nodes: %s", mode);
 	/* Other nodes may still be waiting for replies. */

@@ -8,7 +8,6 @@ import org.gatun.bench.compare.HopBenchmark;
 import org.gatun.bench.compare.NetworkBenchmark;
 import org.gatun.bench.compare.NetworkScenario;
 import org.gatun.bench.compare.ScalabilityBenchmark;
-import org.gatun.bench.compare.StagesBenchmark;
 import org.gatun.bench.compare.WritersBenchmark;
 import org.gatun.bench.micro.MicrobenchmarkCommand;
 import org.gatun.bench.stress.Stress;
@@ -24,7 +23,6 @@ import picocli.CommandLine.Command;
             NetworkBenchmark.class,
             WritersBenchmark.class,
             HopBenchmark.class,
-            StagesBenchmark.class,
             FailoverBenchmark.class,
             ScalabilityBenchmark.class,
             DurableCommitBenchmark.class,

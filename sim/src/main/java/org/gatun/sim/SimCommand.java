@@ -95,19 +95,6 @@ public final class SimCommand implements Callable<Integer> {
     private Path traces;
 
     @Option(
-            names = "--diagrams",
-            paramLabel = "DIR",
-            description = "Writes a space-time diagram (SVG) of each failed run.")
-    private Path diagrams;
-
-    @Option(
-            names = "--diagram",
-            paramLabel = "FILE",
-            description = "Writes a space-time diagram (SVG) of the first seed. It shows what led to the failure,"
-                    + " or else the end of the run.")
-    private Path diagram;
-
-    @Option(
             names = "--scale",
             paramLabel = "N",
             split = ",",
@@ -171,10 +158,10 @@ public final class SimCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--writers requires --latency, at least one writer, and 0 to 1000000 --bytes");
         }
-        if (safety ? load != null || diagrams != null || diagram != null || !sizes.isEmpty() : engine != null) {
+        if (safety ? load != null  || !sizes.isEmpty() : engine != null) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--engine needs --safety, which takes no --load, --diagrams, --diagram or --scale");
+                    "--engine needs --safety, which takes no --load or --scale");
         }
         if ((racks || reloads) && (!safety || engine != null || racks == reloads)) {
             throw new ParameterException(
@@ -203,13 +190,9 @@ public final class SimCommand implements Callable<Integer> {
         }
         final SimRunner runner = runner();
         runner.traces = traces;
-        runner.diagrams = diagrams;
         runner.faults = faults;
         runner.timeLimit = Duration.ofSeconds(timeLimitS);
         final SimSummary summary = runner.run(seed, seeds, endNs, threads);
-        if (diagram != null && !runner.hasTimedOut(seed)) {
-            runner.draw(seed, diagram);
-        }
         return summary.failed.isEmpty() ? 0 : 1;
     }
 

@@ -21,7 +21,6 @@ import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.gatun.sim.diagram.SpaceTimeDiagram;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.SimWorkload;
@@ -43,8 +42,7 @@ final class SimRunner {
 
     /** Where to write the traces of failed runs, one directory per seed, or {@code null}. */
     Path traces;
-    /** Where to write the diagrams of failed random runs, or {@code null}. */
-    Path diagrams;
+    
     /** The indices of the only faults to inject, or {@code null} for all. */
     List<Integer> faults;
     /** The wall-clock time that the run of one seed may take. Shrinking a failure may take as long again. */
@@ -54,7 +52,7 @@ final class SimRunner {
     private final String options;
     private final PrintStream out;
     private final SimSummary summary = new SimSummary();
-    private final Set<Long> timedOut = new HashSet<>();
+    
     private long lastProgressNs = System.nanoTime();
     private boolean hasShrunk;
 
@@ -153,16 +151,6 @@ final class SimRunner {
         }
     }
 
-    /** Returns whether a seed has exceeded the time limit. */
-    synchronized boolean hasTimedOut(final long seed) {
-        return timedOut.contains(seed);
-    }
-
-    /** Writes the diagram of a seed's random run, and returns its absolute path. */
-    Path draw(final long seed, final Path file) throws IOException {
-        return SpaceTimeDiagram.write((RandomScenario) scenarios.apply(seed), this::injects, file);
-    }
-
     private boolean injects(final int index) {
         return faults == null || faults.contains(index);
     }
@@ -182,9 +170,7 @@ final class SimRunner {
             if (traces != null) {
                 result.cluster().trace().appendTo(traces.resolve(Long.toString(seed)));
             }
-            if (diagrams != null) {
-                out.println("diagram: " + draw(seed, diagrams.resolve(seed + ".svg")));
-            }
+            
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -195,7 +181,7 @@ final class SimRunner {
     }
 
     private synchronized void addTimeout(final Scenario scenario, final TimeoutException timeout) {
-        timedOut.add(scenario.plan().seed);
+        
         summary.addTimeout(scenario.plan().seed);
         printFailure(scenario, "exceeded the --time-limit of " + timeLimit.toSeconds() + " s" + timeout.getMessage());
     }

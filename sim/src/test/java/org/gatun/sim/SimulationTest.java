@@ -56,7 +56,6 @@ final class SimulationTest {
 
     private static SimSummary run(final SimWorkload load, final long seeds) {
         final SimRunner runner = SimRunner.random(load, System.out);
-        runner.diagrams = Path.of("target/diagrams");
         return runner.run(1, seeds, System.nanoTime(), Runtime.getRuntime().availableProcessors());
     }
 

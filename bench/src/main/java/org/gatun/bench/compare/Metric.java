@@ -10,25 +10,6 @@ enum Metric {
     TRIP_P99_MS(Kind.LATENCY),
     P50_US(Kind.LATENCY),
     P99_US(Kind.LATENCY),
-    /** From the client's send call until the engine's wait returns. */
-    CLIENT_TO_ENGINE_US(Kind.OTHER),
-    /** From there until the engine calls {@code sendmmsg}. */
-    ENGINE_TO_SOCKET_US(Kind.OTHER),
-    /** From {@code sendmmsg} until the other engine's {@code recvmmsg} returns, for all one-way delays together. */
-    SOCKET_TO_SOCKET_US(Kind.OTHER),
-    /** From the receipt of a message until the other engine sends its acknowledgement or skip. */
-    PEER_REPLY_US(Kind.OTHER),
-    /** From the receipt of the last datagram until the engine signals its client. */
-    SOCKET_TO_SIGNAL_US(Kind.OTHER),
-    /** From there until the client's callback runs. */
-    SIGNAL_TO_CLIENT_US(Kind.OTHER),
-    TOTAL_US(Kind.OTHER),
-    /** The part of the total from each wake-up of a thread until its wait returns. */
-    WAKE_UPS_US(Kind.OTHER),
-    /** The total without {@link #SOCKET_TO_SOCKET_US}: what to add to the one-way delays of another network. */
-    WITHOUT_NETWORK_US(Kind.OTHER),
-    /** The share of the messages whose trace shows the expected stages. Only those are in the medians. */
-    MATCHED_PERCENT(Kind.OTHER),
     MB_PER_S(Kind.THROUGHPUT),
     /** The sum of all writers, each of which waits for the delivery of its message. */
     WRITES_PER_S(Kind.THROUGHPUT),

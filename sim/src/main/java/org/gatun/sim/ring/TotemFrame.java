@@ -200,21 +200,6 @@ public record TotemFrame(MemorySegment bytes) {
         };
     }
 
-    /** Returns a short label for a diagram. Messages and tokens are numbered relative to {@code firstSeq}. */
-    public String label(final int firstSeq) {
-        final boolean complete = bytes.byteSize() >= PAYLOAD;
-        return switch (type()) {
-            case TOKEN -> complete ? "token " + (tokenSeq() - firstSeq) : "token";
-            case MCAST ->
-                !complete ? "?" : (!isOrdinaryMcast() ? "old #" : isSkip() ? "skip #" : "#") + (seq() - firstSeq);
-            case MERGE_DETECT -> "merge detect";
-            case JOIN -> intAt(5) == 0 ? "leave" : "join";
-            case COMMIT_TOKEN -> "commit";
-            case HOLD_CANCEL -> isGrant() ? "grant" : "hold cancel";
-            default -> "other";
-        };
-    }
-
     private RingEvent join(final int nodeId, final RingId ring) {
         if (intAt(5) == 0) {
             return RingEvent.LEAVE;

@@ -1,2 +1,0 @@
-/** Space-time diagrams of simulation runs. */
-package org.gatun.sim.diagram;
