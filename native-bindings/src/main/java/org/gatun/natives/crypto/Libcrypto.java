@@ -3,13 +3,14 @@ package org.gatun.natives.crypto;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import org.gatun.natives.link.CFunction;
 import org.gatun.natives.link.NativeLibrary;
 
 /** Shared support for calling OpenSSL's libcrypto: library loading, error reporting and object cleanup. Thread-safe. */
 final class Libcrypto {
     private static final NativeLibrary LIBRARY =
-            NativeLibrary.load("libcrypto.so.3", "libcrypto.so.1.1", "OpenSSL", "1.1.1");
+            NativeLibrary.load(List.of("libcrypto.so.3", "libcrypto.so.4", "libcrypto.so.1.1"), "OpenSSL", "1.1.1");
     private static final CFunction GET_ERROR = function("ERR_get_error");
     private static final CFunction CLEAR_ERROR = function("ERR_clear_error");
     private static final CFunction ERROR_STRING = function("ERR_error_string_n");
@@ -26,7 +27,7 @@ final class Libcrypto {
         // Class initialization loads the library.
     }
 
-    /** Returns whether this is OpenSSL 3, in which providers implement the algorithms. */
+    /** Returns whether this is OpenSSL 3 or later, in which providers implement the algorithms. */
     static boolean hasProviders() {
         return has("OSSL_PROVIDER_available");
     }

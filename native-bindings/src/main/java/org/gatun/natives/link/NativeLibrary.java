@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
+import java.util.List;
 
 /** An optional shared library, loaded by name. Immutable. */
 public final class NativeLibrary {
@@ -40,22 +41,17 @@ public final class NativeLibrary {
         }
     }
 
-    /**
-     * Loads a library whose file name differs between versions.
-     *
-     * @param olderName the name to try if {@code fileName} cannot be loaded
-     */
-    public static NativeLibrary load(
-            final String fileName, final String olderName, final String software, final String version) {
-        try {
-            return load(fileName, software, version);
-        } catch (final UnsatisfiedLinkError e) {
+    /** Loads the first of the names that a library has in different versions. Fails as for the first name. */
+    public static NativeLibrary load(final List<String> fileNames, final String software, final String version) {
+        UnsatisfiedLinkError first = null;
+        for (final String fileName : fileNames) {
             try {
-                return load(olderName, software, version);
-            } catch (final UnsatisfiedLinkError older) {
-                throw e;
+                return load(fileName, software, version);
+            } catch (final UnsatisfiedLinkError e) {
+                first = first == null ? e : first;
             }
         }
+        throw first;
     }
 
     /**

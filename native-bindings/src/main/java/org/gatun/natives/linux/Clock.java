@@ -4,6 +4,9 @@ import static org.gatun.natives.linux.Libc.C_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 import org.gatun.natives.memory.SegmentView;
@@ -19,6 +22,10 @@ public final class Clock {
 
     private static final CFunction CLOCK_GETTIME = Libc.function("clock_gettime");
     private static final CFunction CTIME_R = Libc.function("ctime_r");
+    private static final CFunction LOCALTIME_R = Libc.function("localtime_r");
+    private static final CFunction TIMEGM = Libc.function("timegm");
+    /** More than the bytes of a {@code struct tm}, whose fields only libc reads. */
+    private static final int TM_CAPACITY = 128;
     /** The buffer size that POSIX requires for {@code ctime_r}, in bytes. */
     private static final int CTIME_SIZE = 26;
 
@@ -51,6 +58,20 @@ public final class Clock {
         return result < 0
                 ? result
                 : timespec.getLong(LinuxAbi.TIMESPEC_TV_SEC) * NANOS + timespec.getLong(LinuxAbi.TIMESPEC_TV_NSEC);
+    }
+
+    /**
+     * Returns the local time according to libc, as other programs log it. The JDK takes the zone's name from a link, which need not
+     * match the file's content. May read the time zone file.
+     */
+    public static LocalDateTime localTime(final Instant at) {
+        try (Arena arena = Arena.ofConfined()) {
+            final long tm = LOCALTIME_R.call(
+                    arena.allocateFrom(C_LONG, at.getEpochSecond()).address(),
+                    arena.allocate(TM_CAPACITY, Long.BYTES).address());
+            return LocalDateTime.ofEpochSecond(
+                    tm == 0 ? at.getEpochSecond() : TIMEGM.call(tm), at.getNano(), ZoneOffset.UTC);
+        }
     }
 
     /**

@@ -64,11 +64,6 @@ public record SystemdNotify(String socketName, long watchdogNs) {
         send("WATCHDOG=1");
     }
 
-    /** Reports that the service hangs. systemd 243 and later then act as if the watchdog had expired. */
-    public void triggerWatchdog() {
-        send("WATCHDOG=trigger");
-    }
-
     /** Reports that the service is shutting down. */
     public void stopping() {
         send("STOPPING=1");

@@ -36,6 +36,7 @@ class ClockTest {
                 DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ROOT)
                         .format(time.atZone(ZoneId.systemDefault())),
                 Clock.ctime(time.getEpochSecond()));
+        assertEquals(time.atZone(ZoneId.systemDefault()).toLocalDateTime(), Clock.localTime(time));
         assertThrows(IllegalArgumentException.class, () -> Clock.ctime(Long.MAX_VALUE));
     }
 
