@@ -21,6 +21,7 @@ module org.gatun.engine {
             org.gatun.embedded,
             org.gatun.tools;
     exports org.gatun.engine.config.model to
+            org.gatun.embedded,
             org.gatun.tools;
     exports org.gatun.engine.config.parser to
             org.gatun.embedded,

@@ -1,5 +1,6 @@
 package org.gatun.embedded;
 
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,11 +8,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.engine.config.ConfigSectionDoc;
 import org.gatun.engine.config.CryptoConfigReader;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.model.CryptoAlgorithms;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
@@ -147,6 +150,16 @@ public final class GatunEngineBuilder {
     }
 
     /**
+     * Declines a {@link #key}. Any host that reaches the port can then join the cluster, and read or forge its messages. An engine
+     * whose nodes all have loopback addresses needs neither.
+     */
+    public GatunEngineBuilder withoutEncryption() {
+        settings.put(CryptoAlgorithms.SECAUTH, "off");
+        calledMethods.add("withoutEncryption");
+        return this;
+    }
+
+    /**
      * Selects timeouts with which the other nodes continue about a second after a host has died, however many they are:
      * {@code token: 400} and {@code token_coefficient: 0}. A store's default lease then falls to 5.4 s. All nodes need the same
      * timeouts. {@link #set} overrides these.
@@ -229,7 +242,8 @@ public final class GatunEngineBuilder {
      * process has the node's address and port, or this host lacks the address, the node forms no ring and logs the problem.
      * With a transport other than the default, it terminates instead.
      *
-     * @throws GatunException INVALID_PARAM if the configuration is invalid; INIT if the network cannot be set up or
+     * @throws GatunException INVALID_PARAM if the configuration is invalid, or has an address outside loopback but neither
+     *     {@link #key} nor {@link #withoutEncryption}; INIT if the network cannot be set up or
      *     another engine already serves local clients
      * @throws IllegalStateException if {@link #configuration} is combined with an option that the file replaces
      * @throws UnsupportedOperationException unless this is Linux on x86-64 or aarch64
@@ -261,11 +275,26 @@ public final class GatunEngineBuilder {
         final byte[] secret = key;
         return () -> {
             final ConfigFile read = text.read();
+            if (CryptoAlgorithms.areUnstated(read.keys())) {
+                requireLoopback();
+                read.keys().put(CryptoAlgorithms.SECAUTH, ConfigValue.ofString("off"));
+            }
             if (secret != null) {
                 read.keys().put("totem.key", ConfigValue.ofBinary(secret));
             }
             return read;
         };
+    }
+
+    private void requireLoopback() throws ConfigurationException {
+        for (final String address : nodes.values().stream().flatMap(Stream::of).toList()) {
+            final List<InetAddress> resolved = resolver.resolve(address);
+            if (resolved.isEmpty() || !resolved.stream().allMatch(InetAddress::isLoopbackAddress)) {
+                throw new ConfigurationException(
+                        address
+                                + " is no loopback address, so other hosts could join the cluster: call key(…) with the same key on all nodes, or withoutEncryption()");
+            }
+        }
     }
 
     private String text() {

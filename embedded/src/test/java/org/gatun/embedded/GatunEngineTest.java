@@ -203,8 +203,11 @@ class GatunEngineTest {
 
     @Test
     void shouldFormNoRingWithAddressOfAnotherHost() {
-        assertHasNoRing(
-                start(GatunEngine.builder().node(1, "198.51.100.77").self(1).port(port)));
+        assertHasNoRing(start(GatunEngine.builder()
+                .node(1, "198.51.100.77")
+                .self(1)
+                .port(port)
+                .withoutEncryption()));
     }
 
     @Tag("full")
@@ -475,6 +478,7 @@ class GatunEngineTest {
         return Files.writeString(directory.resolve("corosync.conf"), """
             totem {
               version: 2
+              secauth: off
               interface {
                 linknumber: 0
                 mcastport: %d
@@ -685,5 +689,20 @@ class GatunEngineTest {
                 Files.writeString(directory.resolve("new"), text),
                 directory.resolve(nodeId + ".conf"),
                 StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    @Test
+    void shouldNeedAKeyOrItsRefusalOutsideLoopback() {
+        final GatunEngineBuilder builder =
+                GatunEngine.builder().node(1, "127.0.0.1").node(2, "192.0.2.2").self(3);
+        final String message =
+                assertThrows(GatunException.class, builder::start).getMessage();
+        assertTrue(
+                message.contains("192.0.2.2") && message.contains("key(") && message.contains("withoutEncryption()"),
+                message);
+        // The unknown local node keeps the engine from sending to that address.
+        final String next = assertThrows(GatunException.class, builder.withoutEncryption()::start)
+                .getMessage();
+        assertTrue(next.contains("this node, 3, is missing"), next);
     }
 }

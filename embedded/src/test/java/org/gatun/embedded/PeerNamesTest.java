@@ -240,6 +240,7 @@ class PeerNamesTest {
         final Path file = Files.writeString(directory.resolve("corosync.conf"), """
             totem {
               version: 2
+              secauth: off
               interface {
                 linknumber: 0
                 mcastport: %d
@@ -297,6 +298,7 @@ class PeerNamesTest {
                 .node(1, "pod-1")
                 .node(2, "pod-2")
                 .self(1)
+                .withoutEncryption()
                 .set(key, value)
                 .resolver(names));
         assertTrue(message.contains("\"pod-2\" cannot be resolved"), message);

@@ -158,10 +158,9 @@ public final class SimCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--writers requires --latency, at least one writer, and 0 to 1000000 --bytes");
         }
-        if (safety ? load != null  || !sizes.isEmpty() : engine != null) {
+        if (safety ? load != null || !sizes.isEmpty() : engine != null) {
             throw new ParameterException(
-                    spec.commandLine(),
-                    "--engine needs --safety, which takes no --load or --scale");
+                    spec.commandLine(), "--engine needs --safety, which takes no --load or --scale");
         }
         if ((racks || reloads) && (!safety || engine != null || racks == reloads)) {
             throw new ParameterException(

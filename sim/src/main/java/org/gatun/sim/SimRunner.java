@@ -6,9 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -42,7 +40,7 @@ final class SimRunner {
 
     /** Where to write the traces of failed runs, one directory per seed, or {@code null}. */
     Path traces;
-    
+
     /** The indices of the only faults to inject, or {@code null} for all. */
     List<Integer> faults;
     /** The wall-clock time that the run of one seed may take. Shrinking a failure may take as long again. */
@@ -52,7 +50,7 @@ final class SimRunner {
     private final String options;
     private final PrintStream out;
     private final SimSummary summary = new SimSummary();
-    
+
     private long lastProgressNs = System.nanoTime();
     private boolean hasShrunk;
 
@@ -170,7 +168,7 @@ final class SimRunner {
             if (traces != null) {
                 result.cluster().trace().appendTo(traces.resolve(Long.toString(seed)));
             }
-            
+
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -181,7 +179,7 @@ final class SimRunner {
     }
 
     private synchronized void addTimeout(final Scenario scenario, final TimeoutException timeout) {
-        
+
         summary.addTimeout(scenario.plan().seed);
         printFailure(scenario, "exceeded the --time-limit of " + timeLimit.toSeconds() + " s" + timeout.getMessage());
     }

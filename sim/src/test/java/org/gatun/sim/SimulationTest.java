@@ -3,7 +3,6 @@ package org.gatun.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 import org.gatun.sim.evs.EvsProperty;

@@ -75,7 +75,11 @@ class ConfigCheckTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
     void shouldMatchExitStatusOfCorosync(final Case conf) throws IOException {
-        final Path file = Files.writeString(directory.resolve("corosync.conf"), conf.text());
+        // The peer's knet does not encrypt by default.
+        final boolean needsSecauth = conf.text().contains("totem")
+                && !conf.text().matches("(?s).*(transport: *udp|secauth|crypto_(cipher|hash)).*");
+        final Path file = Files.writeString(
+                directory.resolve("corosync.conf"), (needsSecauth ? "totem {\nsecauth: off\n}\n" : "") + conf.text());
         final CommandRunner.Result corosync = CommandRunner.run("corosync", "-t", "-c", file.toString());
         final CheckResult gatun = check(file);
         final String both = corosync.status() + ": " + corosync.output() + "\n" + gatun;

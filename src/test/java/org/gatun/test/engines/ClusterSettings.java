@@ -77,6 +77,9 @@ public record ClusterSettings(
                     .append(transport.isIpv6() ? "ipv6" : "ipv4")
                     .append('\n');
         }
+        if (totemLines.stream().noneMatch(line -> line.matches("(secauth|crypto_cipher|crypto_hash):.*"))) {
+            text.append("    secauth: off\n");
+        }
         totemLines.forEach(line -> text.append("    ").append(line).append('\n'));
         switch (transport) {
             case UDP_MULTICAST_IPV4 -> link(text, "mcastaddr: 239.255.77.1");

@@ -20,7 +20,7 @@ class StoreServiceTest {
     private static final String INSTALL = """
         dpkg --install /mnt/gatun/*.deb
         {
-          printf '%s\\n' 'totem {' 'version: 2' 'cluster_name: example' } 'quorum {' 'provider: corosync_votequorum' } 'nodelist {'
+          printf '%s\\n' 'totem {' 'version: 2' 'cluster_name: example' 'secauth: off' } 'quorum {' 'provider: corosync_votequorum' } 'nodelist {'
           printf 'node {\\nnodeid: %s\\nname: %s\\nring0_addr: 192.0.2.%s\\n}\\n' 1 alpha 1 2 beta 2 3 gamma 3
           echo }
         } >/etc/corosync/corosync.conf

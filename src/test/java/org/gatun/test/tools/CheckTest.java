@@ -50,8 +50,8 @@ class CheckTest {
             writeKey(cluster, "a");
             cluster.engines()
                     .forEach(engine -> engine.editConfiguration(text -> text.replace(
-                            "version: 2",
-                            "version: 2\n    secauth: on\n    keyfile: "
+                            "secauth: off",
+                            "secauth: on\n    keyfile: "
                                     + engine.configuration().resolveSibling("authkey"))));
             cluster.start();
             for (final EngineUnderTest engine : cluster.engines()) {

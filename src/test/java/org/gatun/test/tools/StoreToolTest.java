@@ -142,7 +142,7 @@ class StoreToolTest {
             stop $!
             serve s; server=$!
             serve copy
-            printf '%s\\n' 'totem {' 'version: 2' 'cluster_name: test' } 'system {' "state_dir: $PWD" } 'nodelist {' \\
+            printf '%s\\n' 'totem {' 'version: 2' 'cluster_name: test' 'secauth: off' } 'system {' "state_dir: $PWD" } 'nodelist {' \\
               'node {' 'nodeid: 1' "name: $(uname -n)" 'ring0_addr: 127.0.0.1' } 'node {' 'nodeid: 2' 'ring0_addr: 127.0.0.2' } } >conf
             gatund -f -c conf -l pid >engine.log 2>&1 &
             await 'grep "gatun store create s" s.log'

@@ -98,6 +98,7 @@ public enum LocalEngine {
                 totem {
                   version: 2
                   cluster_name: bench
+                  secauth: off
                   transport: knet
                   interface {
                     linknumber: 0

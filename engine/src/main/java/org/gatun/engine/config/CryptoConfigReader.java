@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.model.CryptoAlgorithms;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.config.model.TransportKind;
@@ -37,27 +38,29 @@ public final class CryptoConfigReader {
     static CryptoSettings read(final ConfigFile file, final TransportKind transport, final SharedKey current)
             throws ConfigurationException {
         final ConfigMap keys = file.keys();
-        final boolean secauth = "on".equals(keys.getString("totem.secauth"));
-        // aes-256-cbc is an alias of aes256.
-        final String cipher = keys.getString("totem.crypto_cipher", secauth ? "aes256" : "none")
-                .replace("-cbc", "")
-                .replace("-", "");
-        final String hash = keys.getString("totem.crypto_hash", secauth ? "sha256" : "none");
-        if (!cipher.equals("none") && hash.equals("none")) {
-            throw file.invalid("totem.crypto_cipher", "encryption requires a crypto_hash other than none");
+        final String secauth = keys.getString(CryptoAlgorithms.SECAUTH, "on");
+        if (!secauth.equals("on") && !secauth.equals("off")) {
+            throw file.invalid(
+                    CryptoAlgorithms.SECAUTH,
+                    "expected on or off, but \"" + secauth + "\" was given. C corosync takes that for off");
+        }
+        final CryptoAlgorithms algorithms = CryptoAlgorithms.of(keys);
+        if (algorithms.hasCipher() && !algorithms.hasHash()) {
+            throw file.invalid(CryptoAlgorithms.CIPHER, "encryption requires a crypto_hash other than none");
         }
         // Before the key is read, because a missing key file would hide the real mistake.
-        if (transport != TransportKind.KNET && !hash.equals("none")) {
+        if (transport != TransportKind.KNET && algorithms.hasHash()) {
             throw file.invalid(
                     "totem.transport",
                     transport.configValue() + " does not support encryption or authentication; use knet");
         }
-        SharedKey key = hash.equals("none") ? SharedKey.NONE : key(file);
+        SharedKey key = algorithms.hasHash() ? key(file) : SharedKey.NONE;
         if (key.isSameAs(current)) {
             key.erase();
             key = current;
         }
-        return new CryptoSettings(keys.getString("totem.crypto_model", "nss"), cipher, hash, key);
+        return new CryptoSettings(
+                keys.getString("totem.crypto_model", "nss"), algorithms.cipher(), algorithms.hash(), key);
     }
 
     /** Returns the path of the key file, or {@code null} if the key is given inline in the configuration. */
@@ -99,7 +102,10 @@ public final class CryptoConfigReader {
             }
             return new SharedKey(bytes.asSlice(0, buffer.position()));
         } catch (final IOException e) {
-            throw file.invalid(KEY_FILE, "cannot open " + path + ": " + FileErrorFormatter.reason(e));
+            final String remedies = CryptoAlgorithms.areUnstated(file.keys())
+                    ? ". knet encrypts by default: run corosync-keygen and copy the key to all nodes, or add \"secauth: off\" to the totem section on all nodes"
+                    : "";
+            throw file.invalid(KEY_FILE, "cannot open " + path + ": " + FileErrorFormatter.reason(e) + remedies);
         } finally {
             bytes.fill((byte) 0);
         }

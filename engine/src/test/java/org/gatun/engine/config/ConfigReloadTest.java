@@ -52,7 +52,11 @@ class ConfigReloadTest {
     }
 
     private void write(final String totem, final String rest) throws IOException {
-        Files.writeString(path, "totem {\nversion: 2\n" + totem.replace('/', '\n') + "\n}\n" + rest);
+        Files.writeString(
+                path,
+                "totem {\nversion: 2\n" + totem.replace('/', '\n')
+                        + (totem.matches(".*(secauth|crypto_cipher|crypto_hash):.*") ? "" : "\nsecauth: off") + "\n}\n"
+                        + rest);
     }
 
     private void start(final String totem, final String rest) throws IOException, ConfigurationException {
@@ -254,7 +258,7 @@ class ConfigReloadTest {
         obstacle = "node 3 runs C corosync";
         assertTrue(
                 reloadError()
-                        .contains(path + ":14: nodelist.node.1.ring0_addr would change from 127.0.0.2 to 127.0.1.2,"
+                        .contains(path + ":15: nodelist.node.1.ring0_addr would change from 127.0.0.2 to 127.0.1.2,"
                                 + " but node 3 runs C corosync."),
                 this::reloadError);
         obstacle = "";

@@ -23,6 +23,12 @@ final class MisspelledKeyTest {
         "totem.crypto_cypher, totem.crypto_cipher",
         "totem.Crypto-cipher, totem.crypto_cipher",
         "totem.tokne, totem.token",
+        "totem.interface.token, totem.token",
+        "token, totem.token",
+        "totem.two_node, quorum.two_node",
+        "totem.quorum.provider, quorum.provider",
+        "totem.knet_link_priority, totem.interface.knet_link_priority",
+        "quorum.device.net.timeout, quorum.device.timeout",
         "quorum.provder, quorum.provider",
         "qourum.provider, quorum.provider",
         "quorum.two_nodes, quorum.two_node",
@@ -42,6 +48,8 @@ final class MisspelledKeyTest {
                 "nodelist.node.site",
                 "nodelist.node.zone",
                 "quorum.device.net.hots",
+                "quorum.device.heuristics.timeout",
+                "resources.system.memory_used.max",
                 "application.token"
             })
     void shouldAcceptKnownKeysAndThoseOfOtherPrograms(final String key) throws ConfigurationException {

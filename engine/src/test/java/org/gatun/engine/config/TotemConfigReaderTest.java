@@ -39,7 +39,8 @@ class TotemConfigReaderTest {
             new FakeHostResolver("host", "127.0.0.1", "::1").withName("both", "127.0.0.5", "fd77::5");
 
     private static TotemConfigReader reader(final String totem, final String rest) throws ConfigurationException {
-        final String text = "totem {\nversion: 2\n" + totem.replace('/', '\n') + "\n}\n" + rest;
+        final String text = "totem {\nversion: 2\n" + totem.replace('/', '\n')
+                + (totem.matches(".*(secauth|crypto_cipher|crypto_hash):.*") ? "" : "\nsecauth: off") + "\n}\n" + rest;
         final ConfigFile file = ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.UTF_8));
         return new TotemConfigReader(file, HOST);
     }
@@ -192,7 +193,7 @@ class TotemConfigReaderTest {
         transport: udpu/interface {/knet_link_priority: 2/} | :5: totem.interface.0.knet_link_priority: | knet
         transport: udpu/interface {/linknumber: 8/ttl: 2/} | :6: totem.interface.8.ttl: | highest link number is 7
         transport: udpu/interface {/linknumber: 1/mcastport: 9/} | totem.interface.1.mcastport: | leftover interface section
-        transport: udpu/crypto_cipher: aes256       | :4: totem.crypto_cipher: | crypto_hash
+        transport: udpu/crypto_cipher: aes256/crypto_hash: none | :4: totem.crypto_cipher: | crypto_hash
         transport: knet/crypto_hash: sha256/keyfile: nonexistent | totem.keyfile: | No such file
         transport: knet/crypto_hash: sha256/key: abc | :5: totem.key: | has 3
         transport: udpu/crypto_hash: sha256/keyfile: nonexistent | :3: totem.transport: | use knet

@@ -175,8 +175,8 @@ class InterfaceMonitorTest {
     }
 
     private void configure(final String transport, final String address) {
-        final String text = "totem {\nversion: 2\ncluster_name: c\nip_version: ipv6-4\ntransport: " + transport
-                + "\n}\nnodelist {\nnode {\nnodeid: 1\nname: self\nring0_addr: " + address + "\n}\n}\n";
+        final String text = "totem {\nversion: 2\nsecauth: off\ncluster_name: c\nip_version: ipv6-4\ntransport: "
+                + transport + "\n}\nnodelist {\nnode {\nnodeid: 1\nname: self\nring0_addr: " + address + "\n}\n}\n";
         try {
             final Path file = Files.writeString(directory.resolve("corosync.conf"), text);
             settings = new TotemConfigReader(ConfigFile.read(file), new LiteralResolver()).read();

@@ -58,7 +58,8 @@ class LiveConfigurationTest {
     }
 
     private static String text(final int port, final int tokenMs, final String logfile) {
-        return "totem {\nversion: 2\ntoken: " + tokenMs + "\ninterface {\nlinknumber: 0\nmcastport: " + port
+        return "totem {\nversion: 2\nsecauth: off\ntoken: " + tokenMs + "\ninterface {\nlinknumber: 0\nmcastport: "
+                + port
                 + "\n}\n}\nnodelist {\nnode {\nnodeid: 1\nring0_addr: 127.0.0.1\n}\n}\n"
                 + "logging {\nto_logfile: yes\nlogfile: " + logfile + "\n}\n";
     }

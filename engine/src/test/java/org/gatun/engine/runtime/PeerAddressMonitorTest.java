@@ -38,6 +38,7 @@ class PeerAddressMonitorTest {
     private static final String CONFIGURATION = """
         totem {
           version: 2
+          secauth: off
         }
         nodelist {
           node {

@@ -218,6 +218,8 @@ public final class ClusterPlan implements Cloneable {
             lines.add("crypto_cipher: " + pick(random, CIPHERS));
             lines.add("crypto_hash: " + pick(random, HASHES));
             lines.add("key: " + new String(random.ints(KEY_CHARACTERS, 'a', 'z').toArray(), 0, KEY_CHARACTERS));
+        } else {
+            lines.add("secauth: off");
         }
         lines.addAll(List.of("}", "nodelist {"));
         for (final Map.Entry<Integer, Integer> entry : nodelist(revision).entrySet()) {

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,10 @@ public final class ConfigFile {
     /** Admits users of this host only, until it reboots. The unit of a store's server writes a file here. */
     private static final Path VOLATILE_ACCESS = Path.of("/run/gatun/uidgid.d");
 
+    /** A key that has two values, with the file and line of each. */
+    public record Repetition(String key, String ignored, String used) {}
+
+    private final List<Repetition> repetitions = new ArrayList<>();
     private final String name;
     private final ConfigMap keys;
     private final Map<String, String> lines = new HashMap<>();
@@ -149,6 +154,15 @@ public final class ConfigFile {
     /** Returns an exception that reports what a key's value should have been. */
     public ConfigurationException unexpected(final int exitStatus, final String key, final String wanted) {
         return invalid(exitStatus, key, "expected " + wanted + ", but \"" + keys.getString(key) + "\" was given");
+    }
+
+    /** Returns the settings that have no effect, because a later line gives their key another value. */
+    public List<Repetition> repetitions() {
+        return List.copyOf(repetitions);
+    }
+
+    void recordRepetition(final String key, final String ignored, final String used) {
+        repetitions.add(new Repetition(key, ignored, used));
     }
 
     void recordLocation(final String key, final String where) {

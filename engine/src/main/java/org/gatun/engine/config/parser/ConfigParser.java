@@ -43,12 +43,13 @@ final class ConfigParser {
     /** The no-break space of ISO 8859-1, which is a blank since corosync 3.1.8. */
     private static final char NO_BREAK_SPACE = '\u00a0';
 
-    private static final Pattern LINE_END = Pattern.compile("\r?\n");
+    private static final Pattern LINE_END = Pattern.compile("\r?\n?\\z");
 
     private final String file;
     private final String text;
     private int position;
     private int line;
+    private String content = "";
 
     ConfigParser(final String file, final byte[] text) {
         this.file = file;
@@ -63,15 +64,15 @@ final class ConfigParser {
      */
     Item next(final String section) throws ConfigurationException {
         while (position < text.length()) {
-            final String content = nextLine();
+            readLine();
             if (content.isEmpty() || content.charAt(0) == '#') {
                 continue;
             }
             if (content.contains("{")) {
-                return sectionStart(section, content, content.indexOf('{'));
+                return sectionStart(section, content.indexOf('{'));
             }
             if (content.contains(":")) {
-                return key(section, content, content.indexOf(':'));
+                return key(section, content.indexOf(':'));
             }
             check(content.contains("}"), "Line is not a section start, a section end or a key with a value");
             check(content.length() == 1, "A closing brace '}' must stand alone on its line");
@@ -85,19 +86,28 @@ final class ConfigParser {
     /** Reports an error in the current line unless the condition holds. */
     void check(final boolean isValid, final String reason) throws ConfigurationException {
         if (!isValid) {
-            throw new ConfigurationException("parser error: " + file + ':' + line + ": " + reason);
+            throw new ConfigurationException("parser error: " + file + ':' + line + ": " + reason + strangeCharacter());
         }
     }
 
-    private Item sectionStart(final String section, final String content, final int brace)
-            throws ConfigurationException {
+    /** Names the first character of the line that is not printable ASCII, which is the likely cause of an error. */
+    private String strangeCharacter() {
+        return new String(content.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)
+                .codePoints()
+                .filter(c -> (c < ' ' && c != '\t') || c > '~')
+                .mapToObj(c -> ". The line contains the character U+%04X".formatted(c))
+                .findFirst()
+                .orElse("");
+    }
+
+    private Item sectionStart(final String section, final int brace) throws ConfigurationException {
         check(trim(content.substring(brace + 1)).isEmpty(), "Nothing may follow the opening brace '{' on its line");
         final String name = name(content.substring(0, brace));
         check(!name.isEmpty(), "Section has no name before its opening brace '{'");
         return item(section, name, null);
     }
 
-    private Item key(final String section, final String content, final int colon) throws ConfigurationException {
+    private Item key(final String section, final int colon) throws ConfigurationException {
         check(colon > 0 || (content.length() > 1 && isBlank(content.charAt(1))), "Key has no name before its colon");
         // A line that begins with a colon and a blank names the key ":", as in corosync.
         final String name = colon == 0 ? ":" : name(content.substring(0, colon));
@@ -110,21 +120,25 @@ final class ConfigParser {
         check(
                 path.length() <= PATH_LENGTH_MAX,
                 "Path of section and key is longer than " + PATH_LENGTH_MAX + " characters");
+        final boolean isAscii = name.chars().allMatch(c -> c >= ' ' && c <= '~');
+        check(isAscii, "A name must consist of printable ASCII characters");
         return new Item(path, name, value, file + ':' + line);
     }
 
-    private String nextLine() throws ConfigurationException {
+    private void readLine() throws ConfigurationException {
         line++;
         final int start = position;
         final int newline = text.indexOf('\n', start);
         position = newline < 0 ? text.length() : newline + 1;
+        content = trim(LINE_END.matcher(text.substring(start, position)).replaceFirst(""));
+        check(content.indexOf('\0') < 0, "Line contains a NUL byte: save the file as UTF-8, not UTF-16");
+        check(
+                line > 1 || newline >= 0 || content.indexOf('\r') < 0,
+                "Lines end in a carriage return alone: save the file with Unix line ends");
         check(position - start <= LINE_LENGTH_MAX, "Line is longer than " + LINE_LENGTH_MAX + " bytes");
-        final String content = LINE_END.matcher(text.substring(start, position)).replaceFirst("");
-        check(content.indexOf('\0') < 0, "Line contains a NUL byte");
         check(
                 line > 1 || !content.startsWith(BYTE_ORDER_MARK),
                 "The file begins with a byte order mark: save it as UTF-8 without one");
-        return trim(content);
     }
 
     private static String trim(final String text) {

@@ -22,7 +22,7 @@ public final class ConfigurationException extends Exception {
 
     /** Creates an exception with the status that the daemon exits with if it occurs at startup. */
     public ConfigurationException(final int exitStatus, final String message) {
-        super(message);
+        super(VisibleText.of(message));
         this.exitStatus = exitStatus;
     }
 

@@ -15,8 +15,8 @@ import org.gatun.natives.linux.ProcessSyscalls;
 /**
  * Converts the sections and keys of one file into cmap entries. Most sections only contribute their path as a key
  * prefix. Keys of links, nodes and log subsystems are stored under the section's number or name, which may be known
- * only when it closes. Keys of a section nested in a node or log subsystem keep their relative path, as in corosync
- * 3.1.10. User and group names are looked up in the host's name services, which may block.
+ * only when it closes. Keys of a section nested in a node or log subsystem keep their relative path, as in corosync.
+ * User and group names are looked up in the host's name services, which may block.
  */
 final class SectionReader {
     private static final String SUBSYSTEMS = "logging.logger_subsys.";
@@ -114,10 +114,10 @@ final class SectionReader {
             if (type != ConfigValueType.STR) {
                 final Item number = number(key.path(), key, type);
                 if (number.value().asLong() <= LINK_NUMBER_MAX) {
-                    keys.put(key.name(), number);
+                    keep(keys, key.name(), number);
                 }
             } else if (LINK_STRINGS.contains(key.path())) {
-                keys.put(key.name(), key);
+                keep(keys, key.name(), key);
             } else {
                 store(key.path(), key);
             }
@@ -158,8 +158,15 @@ final class SectionReader {
     /** Reads a section and returns its keys by their relative path. */
     private Map<String, Item> collect(final String section) throws ConfigurationException {
         final Map<String, Item> keys = new LinkedHashMap<>();
-        read(section, key -> keys.put(key.path().substring(section.length() + 1), key));
+        read(section, key -> keep(keys, key.path().substring(section.length() + 1), key));
         return keys;
+    }
+
+    private void keep(final Map<String, Item> keys, final String name, final Item key) {
+        final Item earlier = keys.put(name, key);
+        if (earlier != null && !earlier.value().equals(key.value())) {
+            file.recordRepetition(key.path(), earlier.where(), key.where());
+        }
     }
 
     private void storeAccount(final Item key) throws ConfigurationException {
@@ -218,6 +225,9 @@ final class SectionReader {
     }
 
     private void store(final String name, final Item key) throws ConfigurationException {
+        if (file.sets(name) && !key.value().equals(file.keys().get(name))) {
+            file.recordRepetition(name, file.where(name), key.where());
+        }
         final CsError error = file.keys().set(name, key.value());
         parser.check(error == CsError.OK, "Key \"" + name + "\" cannot be stored: " + error.symbol());
         file.recordLocation(name, key.where());

@@ -58,7 +58,7 @@ class DaemonConfigurationTest {
         try {
             Files.writeString(
                     file,
-                    "totem {\nversion: 2\ntransport: " + transport
+                    "totem {\nversion: 2\ntransport: " + transport + (transport.equals("knet") ? "\nsecauth: off" : "")
                             + "\n}\nnodelist {\nnode {\nnodeid: 1\n"
                             + "ring0_addr: 127.0.0.1\n}\n}\nlogging {\nto_syslog: no\nto_logfile: yes\nlogfile: "
                             + directory.resolve("log")

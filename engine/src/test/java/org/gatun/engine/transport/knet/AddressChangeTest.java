@@ -610,7 +610,7 @@ final class AddressChangeTest {
 
         private TotemSettings settings(final List<String> file) {
             final StringBuilder text =
-                    new StringBuilder("totem {\nversion: 2\ntoken: 1000\n" + totem + "\n}\nnodelist {\n");
+                    new StringBuilder("totem {\nversion: 2\nsecauth: off\ntoken: 1000\n" + totem + "\n}\nnodelist {\n");
             for (int node = 1; node <= file.size(); node++) {
                 text.append("node {\nnodeid: %d\nname: n%1$d\nring0_addr: %s\n}\n".formatted(node, file.get(node - 1)));
             }

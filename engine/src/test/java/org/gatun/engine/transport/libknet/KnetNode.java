@@ -68,7 +68,8 @@ public final class KnetNode implements AutoCloseable, TransportListener {
      */
     public static TotemSettings settings(
             final Path directory, final int id, final int nodes, final int port, final String totem) {
-        final StringBuilder text = new StringBuilder("totem {\nversion: 2\ntoken: 1000\ntransport: knet\n")
+        final StringBuilder text = new StringBuilder(
+                        "totem {\nversion: 2\nsecauth: off\ntoken: 1000\ntransport: knet\n")
                 .append("interface {\nlinknumber: 0\nmcastport: ")
                 .append(port)
                 .append("\n}\n")
