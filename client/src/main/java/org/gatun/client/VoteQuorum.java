@@ -1,5 +1,6 @@
 package org.gatun.client;
 
+import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.gatun.client.MessageReader.MalformedException;
@@ -21,7 +22,11 @@ public final class VoteQuorum extends ServiceClient {
     private final VoteQuorumListener listener;
 
     private VoteQuorum(final ClientEndpoint endpoint, final VoteQuorumListener listener) throws CsException {
-        super(endpoint, "votequorum", VoteQuorumMessages.UPDATE_LENGTH, VoteQuorumMessages.INFO_LENGTH);
+        super(
+                endpoint,
+                "votequorum",
+                VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH + VoteQuorumMessages.EXTRA_INFO_MAX,
+                VoteQuorumMessages.EXTRA_INFO_LENGTH + VoteQuorumMessages.EXTRA_INFO_MAX);
         this.listener = listener;
     }
 
@@ -93,7 +98,8 @@ public final class VoteQuorum extends ServiceClient {
      */
     public CsError trackStart(final Tracking tracking, final long context) {
         Marshal.putLong(request, VoteQuorumMessages.TRACK_CONTEXT, context);
-        Marshal.putLong(request, VoteQuorumMessages.TRACK_FLAGS, tracking.flags());
+        Marshal.putLong(
+                request, VoteQuorumMessages.TRACK_FLAGS, tracking.flags() | VoteQuorumMessages.TRACK_EXTRA_INFO);
         return call(VoteQuorumMessages.TRACK_START, VoteQuorumMessages.TRACK_START_LENGTH);
     }
 
@@ -162,6 +168,34 @@ public final class VoteQuorum extends ServiceClient {
         return name(VoteQuorumMessages.QDEVICE_MASTER_WINS, name, VoteQuorumMessages.MASTER_WINS_LENGTH);
     }
 
+    /**
+     * Publishes the extra information of this node's quorum device to all members. It lasts until the device is unregistered.
+     *
+     * @param info at most 4096 bytes; none clears the information
+     * @return OK; NOT_EXIST if no device is registered; ACCESS if it cannot operate; TRY_AGAIN; INVALID_PARAM if the information is too
+     *     long, or the engine is a C corosync before 3.2
+     */
+    public CsError qdeviceSetExtraInfo(final byte[] info) {
+        if (info.length > VoteQuorumMessages.EXTRA_INFO_MAX) {
+            return CsError.INVALID_PARAM;
+        }
+        Marshal.putInt(request, VoteQuorumMessages.ARGUMENT, info.length);
+        request.asSlice(VoteQuorumMessages.SET_EXTRA_INFO_BYTES).copyFrom(MemorySegment.ofArray(info));
+        return call(VoteQuorumMessages.SET_EXTRA_INFO, VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH + info.length);
+    }
+
+    /**
+     * Returns the extra information of a node's quorum device, which is empty if it has none.
+     *
+     * @throws CsException NOT_EXIST if the node has never been seen; ACCESS if the device cannot operate
+     */
+    public byte[] qdeviceExtraInfo(final int nodeId) throws CsException {
+        putU32(VoteQuorumMessages.ARGUMENT, nodeId);
+        query("votequorum extra info", VoteQuorumMessages.GET_EXTRA_INFO, VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH);
+        return response.getBytes(
+                VoteQuorumMessages.EXTRA_INFO_BYTES, response.getInt(VoteQuorumMessages.EXTRA_INFO_SIZE));
+    }
+
     private CsError name(final int id, final String name, final int length) {
         if (!isValidName(name)) {
             return CsError.INVALID_PARAM;
@@ -197,6 +231,13 @@ public final class VoteQuorum extends ServiceClient {
                         event.getInts(
                                 VoteQuorumMessages.EVENT_NODELIST_NODES,
                                 event.getInt(VoteQuorumMessages.EVENT_NODELIST_COUNT)));
+            case VoteQuorumMessages.EXTRA_INFO_EVENT ->
+                listener.qdeviceExtraInfo(
+                        event.getLong(VoteQuorumMessages.EVENT_CONTEXT),
+                        event.getInt(VoteQuorumMessages.EVENT_EXTRA_INFO_NODE),
+                        event.getBytes(
+                                VoteQuorumMessages.EVENT_EXTRA_INFO_BYTES,
+                                event.getInt(VoteQuorumMessages.EVENT_EXTRA_INFO_SIZE)));
             default -> throw event.malformed();
         }
     }

@@ -38,7 +38,8 @@ public record VoteQuorumInfo(
         QDEVICE_REGISTERED(VoteQuorumMessages.INFO_FLAG_QDEVICE_REGISTERED),
         QDEVICE_ALIVE(VoteQuorumMessages.INFO_FLAG_QDEVICE_ALIVE),
         QDEVICE_CAST_VOTE(VoteQuorumMessages.INFO_FLAG_QDEVICE_CAST_VOTE),
-        QDEVICE_MASTER_WINS(VoteQuorumMessages.INFO_FLAG_QDEVICE_MASTER_WINS);
+        QDEVICE_MASTER_WINS(VoteQuorumMessages.INFO_FLAG_QDEVICE_MASTER_WINS),
+        QDEVICE_HAS_EXTRA_INFO(VoteQuorumMessages.INFO_FLAG_QDEVICE_HAS_EXTRA_INFO);
 
         private final int bit;
 

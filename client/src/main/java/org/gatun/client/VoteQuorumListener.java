@@ -33,4 +33,7 @@ public interface VoteQuorumListener {
 
     /** Called when the cluster's expected votes change. */
     default void expectedVotes(final long context, final int votes) {}
+
+    /** Called with the extra information of a node's quorum device, which is empty if it has been cleared. */
+    default void qdeviceExtraInfo(final long context, final int nodeId, final byte[] info) {}
 }

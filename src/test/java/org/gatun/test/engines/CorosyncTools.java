@@ -54,9 +54,10 @@ public final class CorosyncTools {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Returns whether a line of {@code corosync-cmapctl} has a key that corosync 3.1.10 added and 3.1.7 lacks. */
+    /** Returns whether a line of {@code corosync-cmapctl} has a key that corosync 3.2.0 has and 3.1.7 lacks. */
     public static boolean isNewerThanPeer(final String line) {
-        return line.matches("runtime\\.config\\.totem\\.interface\\.\\d\\.mcastport .*");
+        return line.matches(
+                "runtime\\.(config\\.totem\\.interface\\.\\d\\.mcastport|services\\.votequorum\\.4\\..x) .*");
     }
 
     /** Returns the members' addresses and states from {@code corosync-cmapctl}. */

@@ -10,7 +10,7 @@ package org.gatun.ipc.message;
  *  SET_VOTES            2      24       16  u32        votes
  *                                       20  u32        node id (no pad before it)
  *  TRACK_START          3      32       16  u64        context
- *                                       24  u32        flags: 1 current, 2 changes, 4 changes only
+ *                                       24  u32        flags: 1 current, 2 changes, 4 changes only, 8 see {@link #TRACK_EXTRA_INFO}
  *  TRACK_STOP           4      16
  *  QDEVICE_REGISTER     5     272       16  char[255]  name
  *  QDEVICE_UNREGISTER   6     272       16  char[255]  name
@@ -22,12 +22,17 @@ package org.gatun.ipc.message;
  *                                      288  u64        ring sequence
  *  QDEVICE_MASTER_WINS  9     280       16  char[255]  name
  *                                      272  u32        allow
+ *  SET_EXTRA_INFO      10    24+n       16  u32        n
+ *                                       20  n          bytes
+ *  GET_EXTRA_INFO      11      24       16  u32        node id
  *
  *  response            id  length
  *  GET_INFO             1     320       24  u32        node id, and so on, each four bytes on: state, votes, expected
  *                                                      votes, highest expected, total votes, quorum, flags,
  *                                                      qdevice votes
  *                                       60  char[255]  qdevice name
+ *  GET_EXTRA_INFO       6    32+n       24  u32        n
+ *                                       28  n          bytes
  *  all others           0      24
  *
  *  event               id  length
@@ -42,8 +47,12 @@ package org.gatun.ipc.message;
  *                                       40  u64        ring sequence
  *                                       48  u32        n
  *                                       56  4n         node ids
+ *  EXTRA_INFO           7    48+n       24  u64        context
+ *                                       32  u32        node id
+ *                                       40  u32        n
+ *                                       48  n          bytes
  * </pre>
- * Source: corosync 3.1.7, {@code include/corosync/ipc_votequorum.h}.
+ * Source: corosync 3.2.0, {@code include/corosync/ipc_votequorum.h}.
  */
 public final class VoteQuorumMessages {
     public static final int GET_INFO = 0;
@@ -56,12 +65,16 @@ public final class VoteQuorumMessages {
     public static final int QDEVICE_UPDATE = 7;
     public static final int QDEVICE_POLL = 8;
     public static final int QDEVICE_MASTER_WINS = 9;
+    public static final int SET_EXTRA_INFO = 10;
+    public static final int GET_EXTRA_INFO = 11;
 
     public static final int STATUS_RESPONSE = 0;
     public static final int INFO_RESPONSE = 1;
     public static final int QUORUM_EVENT = 3;
     public static final int EXPECTED_VOTES_EVENT = 4;
     public static final int NODELIST_EVENT = 5;
+    public static final int EXTRA_INFO_RESPONSE = 6;
+    public static final int EXTRA_INFO_EVENT = 7;
 
     /** Offset of a request's first field, which is a number or a name. */
     public static final int ARGUMENT = 16;
@@ -74,6 +87,15 @@ public final class VoteQuorumMessages {
     public static final int TRACK_CURRENT = 1;
     public static final int TRACK_CHANGES = 2;
     public static final int TRACK_CHANGES_ONLY = 4;
+    /** Tells Gatun that the client can read {@link #EXTRA_INFO_EVENT}. C corosync ignores the flag. */
+    public static final int TRACK_EXTRA_INFO = 8;
+
+    public static final int EXTRA_INFO_MAX = 4096;
+    public static final int SET_EXTRA_INFO_BYTES = 20;
+    public static final int EXTRA_INFO_SIZE = 24;
+    public static final int EXTRA_INFO_BYTES = 28;
+    public static final int EXTRA_INFO_LENGTH = 32;
+
     public static final int NAME_CAPACITY = 255;
     public static final int NAME_REQUEST_LENGTH = 272;
     public static final int UPDATE_NEW_NAME = 271;
@@ -106,6 +128,7 @@ public final class VoteQuorumMessages {
     public static final int INFO_FLAG_QDEVICE_ALIVE = 128;
     public static final int INFO_FLAG_QDEVICE_CAST_VOTE = 256;
     public static final int INFO_FLAG_QDEVICE_MASTER_WINS = 512;
+    public static final int INFO_FLAG_QDEVICE_HAS_EXTRA_INFO = 1024;
 
     public static final int EVENT_QUORATE = 24;
     public static final int EVENT_QUORUM_CONTEXT = 32;
@@ -117,6 +140,9 @@ public final class VoteQuorumMessages {
     public static final int EVENT_NODELIST_RING = 32;
     public static final int EVENT_NODELIST_COUNT = 48;
     public static final int EVENT_NODELIST_NODES = 56;
+    public static final int EVENT_EXTRA_INFO_NODE = 32;
+    public static final int EVENT_EXTRA_INFO_SIZE = 40;
+    public static final int EVENT_EXTRA_INFO_BYTES = 48;
 
     private VoteQuorumMessages() {}
 }

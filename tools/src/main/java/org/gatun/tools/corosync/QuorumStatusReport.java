@@ -1,6 +1,7 @@
 package org.gatun.tools.corosync;
 
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
+import org.gatun.engine.config.parser.VisibleText;
 import org.gatun.ipc.api.CsError;
 import org.gatun.natives.linux.Clock;
 import org.gatun.tools.cli.ToolOutput;
@@ -32,7 +34,9 @@ final class QuorumStatusReport {
     record Style(
             Order order, boolean isHexadecimal, boolean isParsable, boolean isJson, boolean isNumeric, boolean isAll) {}
 
-    private record Member(int nodeId, VoteQuorumInfo info, List<InetAddress> addresses, String name) {}
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
+    private record Member(
+            int nodeId, VoteQuorumInfo info, List<InetAddress> addresses, String name, byte[] extraInfo) {}
 
     private static final String DEVICE_NAME_INDENT = " ".repeat(11);
 
@@ -84,7 +88,11 @@ final class QuorumStatusReport {
             addresses = List.of();
         }
         final String name = listedName.isPresent() && !style.isNumeric() ? listedName.get() : name(addresses);
-        return new Member(nodeId, local == null ? null : source.votes().info(nodeId), addresses, name);
+        final VoteQuorumInfo info = local == null ? null : source.votes().info(nodeId);
+        final boolean hasExtraInfo =
+                info != null && info.has(Flag.QDEVICE_REGISTERED) && info.has(Flag.QDEVICE_HAS_EXTRA_INFO);
+        return new Member(
+                nodeId, info, addresses, name, hasExtraInfo ? source.votes().qdeviceExtraInfo(nodeId) : null);
     }
 
     private String name(final List<InetAddress> addresses) {
@@ -162,7 +170,8 @@ final class QuorumStatusReport {
                             ? ""
                             : column(ToolOutput.unsigned(member.info().votes())))
                     + (hasDeviceColumn ? column(device(member.info())) : "")
-                    + member.name()
+                    + VisibleText.of(member.name())
+                    + extraInfo(member)
                     + (member.nodeId() == localNodeId ? " (local)" : ""));
         }
         if (hasDevice) {
@@ -173,6 +182,22 @@ final class QuorumStatusReport {
                     + local.qdeviceName()
                     + (isCast ? "" : " (votes " + ToolOutput.unsigned(local.qdeviceVotes()) + ")"));
         }
+    }
+
+    private static String extraInfo(final Member member) {
+        return member.extraInfo() == null ? "" : " [" + describe(member.extraInfo()) + ']';
+    }
+
+    /** Returns a device's extra information as text if it is a printable C string, and otherwise in hexadecimal. */
+    static String describe(final byte[] extraInfo) {
+        final String text = new String(extraInfo, StandardCharsets.ISO_8859_1);
+        if (text.matches("[ -~]*\0")) {
+            return text.substring(0, text.length() - 1);
+        }
+        return text.isEmpty()
+                ? "<unset>"
+                : extraInfo.length + " bytes: "
+                        + HexFormat.of().withUpperCase().withSuffix(" ").formatHex(extraInfo);
     }
 
     private static String column(final String text) {

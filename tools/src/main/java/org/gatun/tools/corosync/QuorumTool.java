@@ -1,8 +1,10 @@
 package org.gatun.tools.corosync;
 
+import java.nio.charset.StandardCharsets;
 import org.gatun.client.CsException;
 import org.gatun.client.Tracking;
 import org.gatun.client.VoteQuorum;
+import org.gatun.client.VoteQuorumListener;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.Tool;
 import org.gatun.tools.cli.ToolFailure;
@@ -28,12 +30,16 @@ public final class QuorumTool extends Tool {
         LIST,
         VOTES,
         EXPECTED,
-        UNREGISTER
+        UNREGISTER,
+        EXTRA_INFO,
+        WATCH
     }
 
     private Action action = Action.STATUS;
     private int nodeId;
     private int votes;
+    private byte[] extraInfo;
+    private String watched = "";
     private QuorumStatusReport.Order order = QuorumStatusReport.Order.ADDRESS;
 
     private boolean isAll;
@@ -53,6 +59,14 @@ public final class QuorumTool extends Tool {
         options.flag("-m", "Show the status after each change.", () -> action = Action.MONITOR);
         options.flag("-l", "List the members.", () -> action = Action.LIST);
         options.flag("-f", "Unregister the quorum device (needs votequorum).", () -> action = Action.UNREGISTER);
+        options.value(
+                "-W", "<q|x|qx>", "Watch the quorum state, the devices' extra information, or both.", this::watch);
+        options.value(
+                "-X",
+                "<text>",
+                "Set the extra information of this node's quorum device.",
+                text -> extraInfo(text + '\0'));
+        options.flag("-C", "Clear that information.", () -> extraInfo(""));
         options.flag("-V", "Show the version.", this::version);
         options.value("-v", "<votes>", "Set the votes of a node (needs votequorum).", this::votes);
         options.value("-e", "<votes>", "Set the expected votes (needs votequorum).", this::expected);
@@ -74,6 +88,19 @@ public final class QuorumTool extends Tool {
     private void expected(final String number) {
         action = Action.EXPECTED;
         votes = (int) number(number, 1, Integer.MAX_VALUE, WRONG_EXPECTED);
+    }
+
+    private void extraInfo(final String text) {
+        action = Action.EXTRA_INFO;
+        extraInfo = text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private void watch(final String letters) {
+        action = Action.WATCH;
+        watched += letters;
+        if (!watched.contains("q") && !watched.contains("x")) {
+            throw invalid("Invalid watch option. valid watch options are q(quorum) or x(qdevice extra info)");
+        }
     }
 
     private void node(final String number) {
@@ -106,6 +133,11 @@ public final class QuorumTool extends Tool {
                             votes(source, "expected votes").setExpectedVotes(votes), "Unable to set expected votes: ");
                 case UNREGISTER -> unregister(source);
                 case MONITOR -> monitor(source);
+                case EXTRA_INFO ->
+                    ToolFailure.check(
+                            votes(source, "quorum device extra info").qdeviceSetExtraInfo(extraInfo),
+                            "Failed to set extra info ");
+                case WATCH -> printEvents(source);
                 default -> {
                     final QuorumToolConnections.State state = source.track(Tracking.CURRENT);
                     view(source, state).printStatus();
@@ -153,5 +185,36 @@ public final class QuorumTool extends Tool {
             view(source, state).printStatus();
             output().print("\n").flush();
         }
+    }
+
+    private void printEvents(final QuorumToolConnections source) throws CsException {
+        if (source.providerOr("").isEmpty()) {
+            throw new ToolFailure("Quorum is not configured - cannot monitor");
+        }
+        printEvent("Watching for updates:");
+        QuorumToolConnections.State state = source.track(Tracking.CHANGES);
+        if (watched.contains("x") && source.votes() != null) {
+            final VoteQuorum events = VoteQuorum.open(endpoint(), new VoteQuorumListener() {
+                @Override
+                public void qdeviceExtraInfo(final long context, final int node, final byte[] info) {
+                    printEvent("%10s %s".formatted(ToolOutput.unsigned(node), QuorumStatusReport.describe(info)));
+                }
+            });
+            ToolFailure.check(events.trackStart(Tracking.CHANGES, 0), "Unable to start votequorum status tracking: ");
+            Thread.ofPlatform().daemon().start(() -> {
+                while (events.dispatch(1, -1) >= 0) {
+                    continue;
+                }
+            });
+        }
+        for (; ; state = source.awaitChange()) {
+            if (watched.contains("q")) {
+                printEvent(state.isQuorate() ? "Quorate" : "Not quorate");
+            }
+        }
+    }
+
+    private synchronized void printEvent(final String line) {
+        output().line(line).flush();
     }
 }

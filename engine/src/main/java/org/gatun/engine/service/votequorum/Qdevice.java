@@ -24,6 +24,7 @@ final class Qdevice {
 
     private final QuorumCalculator count;
     private final VoteMessages messages;
+    private final ExtraInfo extraInfo;
     private final MessageWriter writer = new MessageWriter();
     private final ServiceContext context;
     private final ServiceTimers.Timer timer;
@@ -33,7 +34,12 @@ final class Qdevice {
     private QuorumSettings.Device settings = QuorumSettings.Device.DEFAULT;
     private boolean awaited;
 
-    Qdevice(final QuorumCalculator count, final VoteMessages messages, final ServiceContext context) {
+    Qdevice(
+            final QuorumCalculator count,
+            final VoteMessages messages,
+            final ExtraInfo extraInfo,
+            final ServiceContext context) {
+        this.extraInfo = extraInfo;
         this.count = count;
         this.messages = messages;
         this.context = context;
@@ -141,6 +147,7 @@ final class Qdevice {
             timer.cancel();
             endWait();
             count.us.set(VoteNode.FLAGS_OF_QDEVICE, /* on= */ false);
+            extraInfo.withdraw();
             messages.sendNodeInfo(count.us);
             result = messages.sendUnregister(name) ? CsError.OK : CsError.NO_RESOURCES;
         }

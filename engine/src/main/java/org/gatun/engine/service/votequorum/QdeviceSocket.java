@@ -27,6 +27,9 @@ public final class QdeviceSocket {
     /** The daemon has not answered. */
     public static final String SILENT = "silent";
 
+    /** The last word of a summary if the heuristics of the node have failed. */
+    public static final String HEURISTICS_FAILED = "heuristics-failed";
+
     private static final String DEFAULT_PATH = "/var/run/corosync-qdevice/corosync-qdevice.sock";
     private static final Pattern PATH_OPTION = Pattern.compile("local_socket_file=([^,\0]+)");
     private static final long TIME_RESOLUTION_MS = 1000;
@@ -51,13 +54,14 @@ public final class QdeviceSocket {
                 .orElse("");
     }
 
-    /** Returns {@link #CONNECTED}, {@code disconnected} or {@link #SILENT}, then a space and the arbiter if it is known. */
+    /** Returns up to three words: {@link #CONNECTED}, {@code disconnected} or {@link #SILENT}, the arbiter, and {@link #HEURISTICS_FAILED}. */
     public static String summarise(final String status) {
         return field(status, "State")
                         .map(state ->
                                 state.equals("Connected") && !isArbiterSilent(status) ? CONNECTED : "disconnected")
                         .orElse(SILENT)
-                + field(status, "QNetd host").map(host -> ' ' + host).orElse("");
+                + field(status, "QNetd host").map(host -> ' ' + host).orElse("")
+                + (field(status, "Heuristics result").orElse("").startsWith("Fail") ? ' ' + HEURISTICS_FAILED : "");
     }
 
     /**

@@ -1,5 +1,6 @@
 package org.gatun.engine.service.votequorum;
 
+import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.totem.MessageKind;
@@ -13,14 +14,18 @@ import org.gatun.engine.totem.MessageKind;
  *                               u8 param @24 (1 expected votes, 2 votes, 3 cancel wait for all)
  *   2  qdevice (un)register 280 u32 operation @16 (1 register, 0 unregister), char[255] name @20
  *   3  qdevice rename       528 char[255] old @16, char[255] new @271
+ *   4  extra information  24+n  u32 nodeid @16, u32 n @20, bytes @24
  * </pre>
- * Source: corosync {@code exec/votequorum.c}, 3.1.7. Confined to the ring thread.
+ * Source: corosync {@code exec/votequorum.c}, 3.2.0. Confined to the ring thread.
  */
 final class VoteMessages {
     static final int NODE_INFO = 0;
     static final int RECONFIGURE = 1;
     static final int QDEVICE_REGISTER = 2;
     static final int QDEVICE_RENAME = 3;
+    static final int EXTRA_INFO = 4;
+    static final int EXTRA_INFO_SIZE = 20;
+    static final int EXTRA_INFO_BYTES = 24;
     static final int NODE_INFO_LENGTH = 32;
     static final int RECONFIGURE_LENGTH = 32;
     static final int REGISTER_LENGTH = 280;
@@ -84,5 +89,10 @@ final class VoteMessages {
     boolean sendRename(final String oldName, final String newName) {
         writer.begin(RENAME_LENGTH).putText(RENAME_OLD, NAME_CAPACITY, oldName);
         return context.multicast(QDEVICE_RENAME, writer.putText(RENAME_NEW, NAME_CAPACITY, newName));
+    }
+
+    boolean sendExtraInfo(final int nodeId, final byte[] info) {
+        writer.begin(EXTRA_INFO_BYTES + info.length).putInt(16, nodeId).putInt(EXTRA_INFO_SIZE, info.length);
+        return context.multicast(EXTRA_INFO, writer.putBytes(EXTRA_INFO_BYTES, MemorySegment.ofArray(info)));
     }
 }

@@ -14,8 +14,12 @@ final class VoteNode {
     static final int FLAG_QDEVICE_ALIVE = 32;
     static final int FLAG_QDEVICE_CAST_VOTE = 64;
     static final int FLAG_QDEVICE_MASTER_WINS = 128;
-    static final int FLAGS_OF_QDEVICE =
-            FLAG_QDEVICE_REGISTERED | FLAG_QDEVICE_ALIVE | FLAG_QDEVICE_CAST_VOTE | FLAG_QDEVICE_MASTER_WINS;
+    static final int FLAG_QDEVICE_EXTRA_INFO = 256;
+    static final int FLAGS_OF_QDEVICE = FLAG_QDEVICE_REGISTERED
+            | FLAG_QDEVICE_ALIVE
+            | FLAG_QDEVICE_CAST_VOTE
+            | FLAG_QDEVICE_MASTER_WINS
+            | FLAG_QDEVICE_EXTRA_INFO;
 
     final int id;
     int state;

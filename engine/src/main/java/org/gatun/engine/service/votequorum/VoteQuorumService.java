@@ -20,6 +20,7 @@ import org.gatun.engine.service.SyncService;
 import org.gatun.engine.service.votequorum.QuorumCalculator.Mode;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
 import org.gatun.ipc.server.ClientSession;
@@ -50,6 +51,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     private VoteMessages messages;
     private VoteQuorumSubscribers trackers;
     private Qdevice qdevice;
+    private ExtraInfo extraInfo;
     private ExpectedVotesFile trackingFile;
     private ServiceTimers.Timer lastManStandingTimer;
     private List<QuorumProblem> loggedProblems = List.of();
@@ -107,11 +109,12 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         config = context.config();
         count = new QuorumCalculator(context.localNodeId(), QuorumSettings.of(config), config, this);
         messages = new VoteMessages(context);
-        trackers = new VoteQuorumSubscribers(count, context.sequencer());
-        qdevice = new Qdevice(count, messages, context);
+        final BlockingTaskExecutor background = context.control().background("votequorum");
+        extraInfo = new ExtraInfo(count, messages, (nodeId, info) -> trackers.sendExtraInfoToAll(nodeId, info));
+        trackers = new VoteQuorumSubscribers(count, extraInfo, context.sequencer(), background);
+        qdevice = new Qdevice(count, messages, extraInfo, context);
         registerHandlers();
-        trackingFile = new ExpectedVotesFile(
-                context.control().stateDirectory(), context.control().background("ev-tracking"));
+        trackingFile = new ExpectedVotesFile(context.control().stateDirectory(), background);
         config.put("runtime.votequorum.this_node_id", ConfigValue.ofU32(context.localNodeId()));
         if (count.settings.expectedVotesTracking()) {
             count.setTrackingBarrier(trackingFile.load());
@@ -152,6 +155,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         context.onMessage(VoteMessages.QDEVICE_REGISTER, VoteMessages.REGISTER_LENGTH, qdevice::onRegister);
         context.onMessage(
                 VoteMessages.QDEVICE_RENAME, VoteMessages.RENAME_LENGTH, (message, from) -> qdevice.onRename(message));
+        context.onMessage(VoteMessages.EXTRA_INFO, VoteMessages.EXTRA_INFO_BYTES, extraInfo::onMessage);
         context.onRequests(
                 unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, requests::getInfo),
                 unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, requests::setExpected),
@@ -162,7 +166,9 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                 unthrottled(VoteQuorumMessages.NAME_REQUEST_LENGTH, qdevice::unregister),
                 unthrottled(VoteQuorumMessages.UPDATE_LENGTH, qdevice::update),
                 unthrottled(VoteQuorumMessages.POLL_LENGTH, qdevice::poll),
-                unthrottled(VoteQuorumMessages.MASTER_WINS_LENGTH, qdevice::masterWins));
+                unthrottled(VoteQuorumMessages.MASTER_WINS_LENGTH, qdevice::masterWins),
+                unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, extraInfo::set),
+                unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, extraInfo::get));
     }
 
     @Override
@@ -449,6 +455,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
             lastManStandingTimer.start(count.settings.lastManStandingWindowMs() * MS);
         }
         qdevice.onSyncInit();
+        extraInfo.onSyncInit();
     }
 
     private void setMembers(final int[] members) {
@@ -484,7 +491,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     @Override
     public boolean syncProcess() {
         if (!processed) {
-            if (!messages.sendNodeInfo(count.us) || !messages.sendNodeInfo(count.device)) {
+            if (!messages.sendNodeInfo(count.us) || !extraInfo.announce() || !messages.sendNodeInfo(count.device)) {
                 return false;
             }
             trackers.sendNodelistToAll();

@@ -1,26 +1,50 @@
 package org.gatun.engine.service.votequorum;
 
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.gatun.engine.config.parser.TextFiles;
 import org.gatun.engine.service.EventSequencer;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
+import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
 import org.gatun.ipc.server.ClientSession;
 
 /**
  * The clients subscribed to votequorum notifications. Encodes and sends their events. Confined to the ring thread.
+ *
+ * <p>A library fails at an event that it does not know, which would end corosync-qdevice and its vote. So only those clients get
+ * extra information that have asked for it, or have loaded the libvotequorum of corosync 3.2 or later.
  */
 final class VoteQuorumSubscribers {
     private record Tracker(ClientSession session, long context) {}
 
+    /** The attachment of a session whose library is being examined, or has been. */
+    private enum Library {
+        OLD,
+        KNOWS_EXTRA_INFO
+    }
+
+    private static final Pattern NEW_LIBRARY = Pattern.compile("/libvotequorum\\.so\\.(?!8\\.0\\.)\\d+\\.\\d");
+
+    private final ExtraInfo extraInfo;
+    private final BlockingTaskExecutor background;
     private final QuorumCalculator count;
     private final EventSequencer sequencer;
     private final ArrayDeque<Tracker> trackers = new ArrayDeque<>();
     private final MessageWriter writer = new MessageWriter();
 
-    VoteQuorumSubscribers(final QuorumCalculator count, final EventSequencer sequencer) {
+    VoteQuorumSubscribers(
+            final QuorumCalculator count,
+            final ExtraInfo extraInfo,
+            final EventSequencer sequencer,
+            final BlockingTaskExecutor background) {
+        this.extraInfo = extraInfo;
+        this.background = background;
         this.sequencer = sequencer;
         this.count = count;
     }
@@ -28,9 +52,25 @@ final class VoteQuorumSubscribers {
     void trackStart(final ClientSession session, final MessageReader request) {
         final Tracker tracker = new Tracker(session, request.getLong(VoteQuorumMessages.TRACK_CONTEXT));
         final int flags = request.getInt(VoteQuorumMessages.TRACK_FLAGS);
-        if ((flags & (VoteQuorumMessages.TRACK_CURRENT | VoteQuorumMessages.TRACK_CHANGES)) != 0) {
+        final boolean wantsCurrent =
+                (flags & (VoteQuorumMessages.TRACK_CURRENT | VoteQuorumMessages.TRACK_CHANGES)) != 0;
+        if (wantsCurrent) {
             sendNodelist(tracker);
             sendQuorum(tracker, count.quorate);
+        }
+        final Runnable enableExtraInfo = () -> {
+            session.attach(Library.KNOWS_EXTRA_INFO);
+            if (wantsCurrent) {
+                extraInfo.forEach((nodeId, info) -> sendExtraInfo(tracker, nodeId, info));
+            }
+        };
+        if ((flags & VoteQuorumMessages.TRACK_EXTRA_INFO) != 0 || session.attachment() == Library.KNOWS_EXTRA_INFO) {
+            enableExtraInfo.run();
+        } else if (session.attachment() == null) {
+            session.attach(Library.OLD);
+            final Path mappings = Path.of("/proc/" + session.pid() + "/maps");
+            background.execute(
+                    () -> NEW_LIBRARY.matcher(TextFiles.readOrEmpty(mappings)).find() ? enableExtraInfo : () -> {});
         }
         final boolean isTracking = contains(session);
         if (!isTracking && (flags & (VoteQuorumMessages.TRACK_CHANGES | VoteQuorumMessages.TRACK_CHANGES_ONLY)) != 0) {
@@ -64,6 +104,22 @@ final class VoteQuorumSubscribers {
 
     void sendNodelistToAll() {
         trackers.forEach(this::sendNodelist);
+    }
+
+    void sendExtraInfoToAll(final int nodeId, final byte[] info) {
+        trackers.stream()
+                .filter(tracker -> tracker.session.attachment() == Library.KNOWS_EXTRA_INFO)
+                .forEach(tracker -> sendExtraInfo(tracker, nodeId, info));
+    }
+
+    private void sendExtraInfo(final Tracker tracker, final int nodeId, final byte[] info) {
+        writer.begin(VoteQuorumMessages.EVENT_EXTRA_INFO_BYTES + info.length)
+                .putLong(VoteQuorumMessages.EVENT_CONTEXT, tracker.context)
+                .putInt(VoteQuorumMessages.EVENT_EXTRA_INFO_NODE, nodeId)
+                .putInt(VoteQuorumMessages.EVENT_EXTRA_INFO_SIZE, info.length)
+                .putBytes(VoteQuorumMessages.EVENT_EXTRA_INFO_BYTES, MemorySegment.ofArray(info))
+                .putHeader(VoteQuorumMessages.EXTRA_INFO_EVENT, writer.length(), CsError.OK);
+        sequencer.sendQuorumEvent(tracker.session, writer);
     }
 
     void sendExpectedVotesToAll(final int votes) {

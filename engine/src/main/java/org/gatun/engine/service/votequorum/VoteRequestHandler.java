@@ -56,7 +56,8 @@ final class VoteRequestHandler {
                 | bit(node.is(VoteNode.FLAG_QDEVICE_REGISTERED), VoteQuorumMessages.INFO_FLAG_QDEVICE_REGISTERED)
                 | bit(node.is(VoteNode.FLAG_QDEVICE_ALIVE), VoteQuorumMessages.INFO_FLAG_QDEVICE_ALIVE)
                 | bit(node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE), VoteQuorumMessages.INFO_FLAG_QDEVICE_CAST_VOTE)
-                | bit(node.is(VoteNode.FLAG_QDEVICE_MASTER_WINS), VoteQuorumMessages.INFO_FLAG_QDEVICE_MASTER_WINS);
+                | bit(node.is(VoteNode.FLAG_QDEVICE_MASTER_WINS), VoteQuorumMessages.INFO_FLAG_QDEVICE_MASTER_WINS)
+                | bit(node.is(VoteNode.FLAG_QDEVICE_EXTRA_INFO), VoteQuorumMessages.INFO_FLAG_QDEVICE_HAS_EXTRA_INFO);
     }
 
     private static int bit(final boolean on, final int flag) {

@@ -19,6 +19,8 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests quorum devices on an in-memory ring. Expected views list: quorate, expected votes, highest expected, total
@@ -323,5 +325,55 @@ final class QdeviceTest {
         ring.wire().run();
         assertEquals(CsError.OK, poll(1, "disk", CAST_VOTE, ringId));
         assertFalse((ring.flags(1) & VoteQuorumMessages.INFO_FLAG_TWO_NODE) != 0);
+    }
+
+    private CsError setExtraInfo(final int node, final String text, final int declaredSize) {
+        final int length = VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH + text.length();
+        final MemorySegment message = MemorySegment.ofArray(new byte[length]);
+        RequestHeader.put(message, 0, VoteQuorumMessages.SET_EXTRA_INFO, length);
+        Marshal.putInt(message, VoteQuorumMessages.ARGUMENT, declaredSize);
+        message.setString(VoteQuorumMessages.SET_EXTRA_INFO_BYTES, text);
+        return InMemoryQuorumCluster.error(ring.send(node, message));
+    }
+
+    private String extraInfo(final int node, final int of) {
+        final MemorySegment response = ring.call(node, VoteQuorumMessages.GET_EXTRA_INFO, of, 0);
+        final int size = Marshal.getInt(response, VoteQuorumMessages.EXTRA_INFO_SIZE);
+        final int flags =
+                Marshal.getInt(ring.call(node, VoteQuorumMessages.GET_INFO, of, 0), VoteQuorumMessages.INFO_FLAGS);
+        assertEquals(size > 0, (flags & VoteQuorumMessages.INFO_FLAG_QDEVICE_HAS_EXTRA_INFO) != 0);
+        return Marshal.getText(response, VoteQuorumMessages.EXTRA_INFO_BYTES, size);
+    }
+
+    @Test
+    void shouldShareExtraInfoUntilTheDeviceIsUnregistered() {
+        startCluster(2, ONE_VOTE);
+        assertEquals(CsError.NOT_EXIST, setExtraInfo(1, "site", 4));
+        register(1, "disk");
+        assertEquals(CsError.INVALID_PARAM, setExtraInfo(1, "site", 100));
+        assertEquals(CsError.INVALID_PARAM, setExtraInfo(1, "x".repeat(4097), 4097));
+        assertEquals(CsError.OK, setExtraInfo(1, "site", 4));
+        assertEquals(List.of("site", "site", ""), List.of(extraInfo(1, 1), extraInfo(2, 1), extraInfo(1, 2)));
+
+        ring.start(2);
+        formRing(1);
+        formRing(1, 2);
+        assertEquals("site", extraInfo(2, 1));
+        unregister(1, "disk");
+        assertEquals(List.of("", ""), List.of(extraInfo(1, 1), extraInfo(2, 1)));
+    }
+
+    /** An older libvotequorum fails at such an event, which would end corosync-qdevice. */
+    @ParameterizedTest
+    @CsvSource({"0, 0", "8, 1"})
+    void shouldNotifyOfExtraInfoOnlyClientsThatKnowIt(final int extraFlag, final int expectedEvents) {
+        startCluster(2, ONE_VOTE);
+        register(1, "disk");
+        final MemorySegment track = MemorySegment.ofArray(new byte[VoteQuorumMessages.TRACK_START_LENGTH]);
+        RequestHeader.put(track, 0, VoteQuorumMessages.TRACK_START, VoteQuorumMessages.TRACK_START_LENGTH);
+        Marshal.putInt(track, VoteQuorumMessages.TRACK_FLAGS, VoteQuorumMessages.TRACK_CHANGES_ONLY | extraFlag);
+        ring.send(2, track);
+        setExtraInfo(1, "site", 4);
+        assertEquals(expectedEvents, ring.client(2).takeEvents().size());
     }
 }
