@@ -143,8 +143,14 @@ for attempt in 1 2 3; do
 done
 rm "$new/sbin/training"
 mv "$work"/{gatund,gatun}.aot "$work/gatund.preload" "$new/lib"
+checks_times() { printf '%s\n' 25.0.4 "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$jdk/release")" | sort -CV; }
 for command in gatund gatun; do
-  (home=$new; . "$home/lib/launch.sh"; find_cache $command.aot; checksums >"$home/lib/$command.cksum")
+  (
+    home=$new
+    . "$home/lib/launch.sh"
+    find_cache $command.aot
+    { of_jars cksum; if checks_times; then of_jars stat -Lc %Y; else echo; fi; } >"$home/lib/$command.cksum"
+  )
 done
 # List the classes on which the recorded C2 compilations depend, for Precompiler. The JVM appends I to an interface.
 GATUN_JAVA_OPTIONS=-XX:+AOTPrintTrainingInfo "$new/sbin/gatund" -v | grep -E '^  C (org/gatun|com/lmax)/.*#[0-9]+L4 ' |

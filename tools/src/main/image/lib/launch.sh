@@ -37,17 +37,18 @@ find_cache() {
       classpath=$classpath${classpath:+:}$home/lib/$jar gatun_jars="$gatun_jars $jar"
     done <"$home/lib/$list"
   done
-  # JDK 25 does not check the jars of an AOT cache, and would run the old classes of a jar that has been replaced.
-  # Further jars may follow those of the cache.
-  [ -e "$cache" ] && read -r gatun_checksums 2>/dev/null <"${cache%.aot}.cksum" && case $(checksums) in
-    "$gatun_checksums"*) return ;;
-  esac
+  # The JVM would run the old classes of a jar that has been replaced. Further jars may follow those of the cache.
+  # From 25.0.4 on, it silently ignores the cache if a jar has another time. Only then does the second line have the times.
+  [ -e "$cache" ] && { read -r gatun_checksums && read -r gatun_times; } 2>/dev/null <"${cache%.aot}.cksum" &&
+    case $(of_jars cksum)/${gatun_times:+$(of_jars stat -Lc %Y)} in
+      "$gatun_checksums"*/"$gatun_times"*) return ;;
+    esac
   cache=
 }
 
-# Prints the checksums of $gatun_jars on one line.
-checksums() {
-  echo $(cd "$home/lib" && command -p cksum $gatun_jars 2>/dev/null)
+# of_jars COMMAND…: prints its output for $gatun_jars on one line.
+of_jars() {
+  echo $(cd "$home/lib" && command -p "$@" $gatun_jars 2>/dev/null)
 }
 
 # run_java 'OPTION…' CLASS ARGUMENT…: execs the JVM. Call find_cache first.

@@ -11,4 +11,9 @@ public interface ClientServer extends ClientSessionRegistry, Agent {
 
     /** Wakes the clients that have new events, without waiting for the next duty cycle. */
     void wakeClients();
+
+    /** Names a client that was recently dropped because it did not read its events, or returns an empty string. */
+    default String slowClient() {
+        return "";
+    }
 }

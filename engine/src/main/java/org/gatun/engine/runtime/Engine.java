@@ -165,6 +165,7 @@ public final class Engine implements EngineControl {
         statistics.add(
                 "stats.engine.dlm_node",
                 () -> ConfigValue.ofString(Integer.toUnsignedString(cpg.firstNodeIn(ReloadRules.DLM_GROUP))));
+        statistics.add(HealthReport.SLOW_CLIENT, () -> ConfigValue.ofString(clients.slowClient()));
         statistics.add("stats.engine.resolved_names", live::resolvedNames);
         final KnetLinkStatusSource links = transport.knetLinks();
         final Agent transportStatistics = links == null ? nowNs -> 0 : new KnetStatistics(statistics, links);

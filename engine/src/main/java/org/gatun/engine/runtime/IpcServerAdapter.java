@@ -1,6 +1,7 @@
 package org.gatun.engine.runtime;
 
 import java.lang.foreign.MemorySegment;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
@@ -33,12 +34,19 @@ final class IpcServerAdapter implements ClientServer, Poller.Clients {
     private static final int LOG_USERS = 32;
 
     private final IpcServer server;
+    private final Reports reports;
     private final IpcService[] services = new IpcService[SERVICES];
     private final RateLimiter denied = new RateLimiter(LOG_LINES, RateLimiter.DEFAULT_INTERVAL_NS);
     private ClientRequestDispatcher dispatcher;
 
-    IpcServerAdapter(final IpcServer server) {
+    IpcServerAdapter(final IpcServer server, final Reports reports) {
         this.server = server;
+        this.reports = reports;
+    }
+
+    @Override
+    public String slowClient() {
+        return reports.slowClient();
     }
 
     @Override
@@ -115,6 +123,10 @@ final class IpcServerAdapter implements ClientServer, Poller.Clients {
 
     /** Logs the IPC server's events, rate-limited per user. */
     static final class Reports implements IpcServerListener {
+        private static final long RECENT_NS = TimeUnit.MINUTES.toNanos(5);
+
+        private String slowClient = "";
+        private long evictedNs;
         private final RateLimiter dropped = new RateLimiter(LOG_LINES, RateLimiter.DEFAULT_INTERVAL_NS);
         private final RateLimiter failed = new RateLimiter(LOG_LINES, RateLimiter.DEFAULT_INTERVAL_NS);
         private final RateLimiter queueEmpty = new RateLimiter(LOG_LINES, RateLimiter.DEFAULT_INTERVAL_NS);
@@ -129,6 +141,17 @@ final class IpcServerAdapter implements ClientServer, Poller.Clients {
                             connection.pid(),
                             connection.service().name(),
                             reason + more));
+        }
+
+        @Override
+        public void evicting(final IpcConnection connection) {
+            slowClient = connection.procName() + " with pid " + connection.pid();
+            evictedNs = System.nanoTime();
+        }
+
+        /** Names the last client that was dropped for not reading its events, if that was in the last five minutes. */
+        String slowClient() {
+            return System.nanoTime() - evictedNs < RECENT_NS ? slowClient : "";
         }
 
         @Override

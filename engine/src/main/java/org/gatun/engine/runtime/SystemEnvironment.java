@@ -70,6 +70,7 @@ final class SystemEnvironment implements EngineEnvironment {
             }
         }
         final WorkerThread clientFiles = closer.add(background("client-cleanup"), WorkerThread::shutdownAndAwait);
+        final IpcServerAdapter.Reports reports = new IpcServerAdapter.Reports();
         server = closer.add(
                 new IpcServer(
                         waiter.descriptor(),
@@ -77,10 +78,10 @@ final class SystemEnvironment implements EngineEnvironment {
                         IpcEndpoint.standard().withNames("", gatun.ipcNameSuffix()),
                         process.clientTransport(),
                         IpcServer.DEFAULT_QUEUE_LIMIT,
-                        new IpcServerAdapter.Reports(),
+                        reports,
                         clientFiles::executeDetached),
                 IpcServer::close);
-        clients = new IpcServerAdapter(server);
+        clients = new IpcServerAdapter(server, reports);
         waiter.setClients(clients);
     }
 

@@ -36,6 +36,8 @@ public final class HealthReport {
     public static final String JOURNAL_FAILURE = "stats.engine.journal_failure";
     /** The statistic with the result of {@code MissedMessages.report}. */
     public static final String MISSED = "stats.engine.missed_messages";
+    /** The statistic that names a client which was recently dropped for not reading its events. */
+    public static final String SLOW_CLIENT = "stats.engine.dropped_client";
     /** The statistic with the version of the running engine. */
     public static final String VERSION = "stats.engine.version";
     /** The prefix of the keys that replicas write to the configuration map. */
@@ -51,6 +53,7 @@ public final class HealthReport {
             ARBITER,
             JOURNAL_FAILURE,
             MISSED,
+            SLOW_CLIENT,
             "stats.engine.crypto_change_pending",
             "stats.engine.send_failures",
             "stats.engine.rejected_sources",

@@ -47,13 +47,16 @@ public record LinkReport(int nodeId, int number, State state, long rttUs, long l
             final LinkDegradation finding = LinkDegradation.of(statistics);
             final long loss = Math.ceilDiv(100 * finding.unanswered(), Math.max(1, finding.pings()));
             final boolean isOutbound = finding.unanswered() > 2 * finding.lostInbound();
+            final boolean passesShortPackets = 2 * statistics.applyAsLong("loss_percent") < loss;
+            final boolean isLengthToBlame =
+                    isOutbound && passesShortPackets && statistics.applyAsLong("degraded_scattered") != 0;
             return new LinkReport(
                     link.nodeId(),
                     link.link(),
                     State.DEGRADED,
                     finding.rttUs(),
                     loss,
-                    isOutbound ? finding.packetBytes() : 0);
+                    isLengthToBlame ? finding.packetBytes() : 0);
         }
         return new LinkReport(
                 link.nodeId(),

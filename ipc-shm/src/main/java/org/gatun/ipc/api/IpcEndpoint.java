@@ -4,8 +4,10 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.abi.Platform;
+import org.gatun.natives.linux.LibraryFiles;
 import org.gatun.natives.linux.SocketAddresses;
 
 /**
@@ -18,7 +20,7 @@ import org.gatun.natives.linux.SocketAddresses;
 public final class IpcEndpoint implements ClientEndpoint {
     /** If this file exists when libqb first checks, it uses socket files instead of abstract names. */
     public static final Path FORCE_FILESYSTEM_SOCKETS = Path.of("/etc/libqb/force-filesystem-sockets");
-    /** The directory in which Debian's libqb creates socket files. The upstream default is {@code /var/run}. */
+    /** The directory in which Debian's libqb creates socket files, and Gatun on a host without libqb. */
     public static final Path DEFAULT_SOCKET_DIRECTORY = Path.of("/tmp");
     /** The directory in which queues and control files are created. */
     public static final String SHARED_MEMORY = "/dev/shm";
@@ -48,8 +50,17 @@ public final class IpcEndpoint implements ClientEndpoint {
      */
     public static IpcEndpoint standard() {
         final IpcEndpoint plain =
-                Files.exists(FORCE_FILESYSTEM_SOCKETS) ? filesystem(DEFAULT_SOCKET_DIRECTORY) : abstractNames();
+                Files.exists(FORCE_FILESYSTEM_SOCKETS) ? filesystem(socketDirectoryOfLibqb()) : abstractNames();
         return plain.withNames("", Objects.requireNonNullElse(System.getenv(NAME_SUFFIX_VARIABLE), ""));
+    }
+
+    /** The directory is compiled into libqb, which has no function that returns it. Its makers' default is {@code /var/run}. */
+    private static Path socketDirectoryOfLibqb() {
+        final boolean isUpstream = Stream.of("libqb.so.100", "libqb.so.0")
+                .flatMap(name -> LibraryFiles.content(name).stream())
+                .limit(1)
+                .anyMatch(library -> !library.contains("\0" + DEFAULT_SOCKET_DIRECTORY + "\0"));
+        return isUpstream ? Path.of("/var/run") : DEFAULT_SOCKET_DIRECTORY;
     }
 
     /** Returns an endpoint that uses abstract socket names. */

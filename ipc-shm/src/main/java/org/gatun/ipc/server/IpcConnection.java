@@ -257,6 +257,7 @@ public abstract class IpcConnection implements ClientSession {
     }
 
     final void evictSlowConsumer() {
+        server.listener.evicting(this);
         drop("client is not reading its events: queued=" + overflow.count() + ", bytes=" + overflow.held());
     }
 

@@ -5,6 +5,9 @@ public interface IpcServerListener {
     /** Called when the server has closed a connection for the given reason. */
     void dropped(IpcConnection connection, String reason);
 
+    /** Called before a client is dropped because it does not read its events. */
+    default void evicting(final IpcConnection connection) {}
+
     /** The uid passed to {@link #failed} when the failure concerns no particular user. */
     int NO_USER = -1;
 

@@ -20,6 +20,8 @@ import org.gatun.engine.worker.Agent;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.engine.worker.WorkerThread;
 import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.natives.abi.LinuxAbi;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.SystemdNotify;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,12 +36,14 @@ final class DaemonHost implements EngineHost {
     private final SystemSettings system;
     private final GatunSettings.Crypto crypto;
     private final LoggingSystem logging;
+    private final Launcher launcher;
     private final SystemdNotify systemd = SystemdNotify.fromEnvironment();
     private final SystemdReadyNotifier ready = new SystemdReadyNotifier(systemd::ready);
-    private final ThreadWatchdog hangs = new ThreadWatchdog(systemd::triggerWatchdog);
+    private final ThreadWatchdog hangs = new ThreadWatchdog(DaemonHost::abortHungEngine);
     private DaemonLogControl logs;
 
-    DaemonHost(final DaemonConfiguration configuration) {
+    DaemonHost(final DaemonConfiguration configuration, final Launcher launcher) {
+        this.launcher = launcher;
         system = configuration.engine().system();
         crypto = configuration.engine().gatun().crypto();
         logging = configuration.logging();
@@ -88,6 +92,11 @@ final class DaemonHost implements EngineHost {
         return List.of(ready, keepAlive(systemd::keepAlive, systemd.watchdogNs()), hangs);
     }
 
+    private static void abortHungEngine() {
+        LOG.error("The engine is aborting because its ring thread has hung for a minute");
+        ProcessSyscalls.kill(ProcessSyscalls.getpid(), LinuxAbi.SIGABRT);
+    }
+
     /** Returns an agent that notifies the systemd watchdog twice per timeout, or never if the timeout is 0. */
     static Agent keepAlive(final Runnable notification, final long watchdogNs) {
         return watchdogNs == 0 ? nowNs -> 0 : new PeriodicAgent(watchdogNs / 2, notification);
@@ -106,6 +115,7 @@ final class DaemonHost implements EngineHost {
     @Override
     public void synchronised() {
         ready.notifyReady();
+        launcher.onService();
     }
 
     /** Notifies systemd of an orderly shutdown. */

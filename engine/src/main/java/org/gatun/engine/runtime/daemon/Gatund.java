@@ -79,10 +79,13 @@ public final class Gatund {
         } catch (final ConfigurationException e) {
             return e.exitStatus();
         }
+        final Launcher launcher = new Launcher(options);
         try {
             final int status = runLocked(
                     configuration,
+                    launcher,
                     options.lockFile().orElse(configuration.engine().gatun().pidFile()));
+            launcher.release(status, configuration.logging().lastError());
             logExit(status);
             return status;
         } finally {
@@ -99,13 +102,14 @@ public final class Gatund {
         }
     }
 
-    private static int runLocked(final DaemonConfiguration configuration, final Path lockFile) {
+    private static int runLocked(
+            final DaemonConfiguration configuration, final Launcher launcher, final Path lockFile) {
         try (PidFile pidFile = PidFile.acquire(lockFile)) {
             if (pidFile == null) {
                 LOG.error("Another Corosync instance is already running: {} is locked", lockFile);
                 return EXIT_ALREADY_RUNNING;
             }
-            return runEngine(configuration);
+            return runEngine(configuration, launcher);
         } catch (final IOException e) {
             LOG.error(
                     "Cannot acquire the lock file {}: {}. Choose another with gatun.pid_file",
@@ -115,9 +119,9 @@ public final class Gatund {
         }
     }
 
-    private static int runEngine(final DaemonConfiguration configuration) {
+    private static int runEngine(final DaemonConfiguration configuration, final Launcher launcher) {
         RealtimeScheduling.lockMemory();
-        final DaemonHost process = new DaemonHost(configuration);
+        final DaemonHost process = new DaemonHost(configuration, launcher);
         final Closer closer = new Closer();
         final Engine engine;
         try {
@@ -141,6 +145,7 @@ public final class Gatund {
         Signals.handle(LinuxAbi.SIGHUP, signal -> stop.run());
         try {
             engine.start();
+            launcher.onStarted();
             final int status = engine.run();
             closer.close();
             process.stopping();

@@ -17,11 +17,13 @@ import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.config.parser.FileErrorFormatter;
 
-/** A log file, opened on the first write. Confined to its output's thread. */
+/** A log file, opened on the first write, and again whenever its path leads to another file or to none. Confined to its output's thread. */
 public final class LogFile implements LogOutput.Sink {
     private final String name;
     private final String hostName;
     private OutputStream stream;
+    /** The device and inode of the open file. */
+    private Object fileKey;
     /** Whether the last line lacks its newline, as after a write to a full disk. */
     private boolean isTorn;
 
@@ -72,7 +74,7 @@ public final class LogFile implements LogOutput.Sink {
 
     @Override
     public void write(final LogLine line) throws IOException {
-        if (stream == null) {
+        if (stream == null || fileKey == null || !fileKey.equals(fileKey(path(name)))) {
             reopen();
         }
         final String text =
@@ -91,7 +93,18 @@ public final class LogFile implements LogOutput.Sink {
         close();
         final Path path = path(name);
         isTorn = isTorn(path);
+        // Before the open, so that a rotation in between causes another one.
+        fileKey = fileKey(path);
         stream = open(path);
+    }
+
+    /** Returns the identity of a file, or {@code null} if there is none. */
+    private static Object fileKey(final Path path) {
+        try {
+            return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+        } catch (final IOException e) {
+            return null;
+        }
     }
 
     @Override

@@ -5,14 +5,15 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
+import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import org.gatun.engine.config.model.LogPriority;
 import org.gatun.engine.config.model.LogTarget;
 import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.config.parser.VisibleText;
+import org.gatun.natives.linux.Clock;
 import org.slf4j.Marker;
 
 /**
@@ -37,7 +38,6 @@ record LogLine(ILoggingEvent event, LogPriority priority, LoggingSettings settin
 
     private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern(" dd HH:mm:ss ", Locale.ROOT);
     private static final DateTimeFormatter MILLISECONDS = DateTimeFormatter.ofPattern(" dd HH:mm:ss.SSS ", Locale.ROOT);
-    private static final ZoneId ZONE = ZoneId.systemDefault();
 
     /** Returns the priority given by the event's marker, or else by its level. */
     static LogPriority priority(final ILoggingEvent event) {
@@ -102,7 +102,7 @@ record LogLine(ILoggingEvent event, LogPriority priority, LoggingSettings settin
     }
 
     private String text() {
-        return '[' + padded(subsystem(), 6) + "] " + caller() + message();
+        return '[' + padded(subsystem(), 6) + "] " + caller() + VisibleText.of(message());
     }
 
     private String caller() {
@@ -122,7 +122,7 @@ record LogLine(ILoggingEvent event, LogPriority priority, LoggingSettings settin
         if (settings.timestamp() == LoggingSettings.Timestamp.OFF) {
             return "";
         }
-        final ZonedDateTime time = Instant.ofEpochMilli(event.getTimeStamp()).atZone(ZONE);
+        final LocalDateTime time = Clock.localTime(Instant.ofEpochMilli(event.getTimeStamp()));
         final DateTimeFormatter format = settings.timestamp() == LoggingSettings.Timestamp.ON ? SECONDS : MILLISECONDS;
         return MONTHS.get(time.getMonthValue() - 1) + format.format(time);
     }

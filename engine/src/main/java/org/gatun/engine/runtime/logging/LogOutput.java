@@ -201,7 +201,11 @@ final class LogOutput {
         }
         final long suppressed = limit.takeSuppressed();
         if (suppressed > 0) {
-            LOG.warn("Suppressed {} similar messages in {}: {}", suppressed, name, template);
+            LOG.warn(
+                    "Suppressed {} similar messages in {}: {}",
+                    suppressed,
+                    name,
+                    line.event().getFormattedMessage());
         }
         return true;
     }

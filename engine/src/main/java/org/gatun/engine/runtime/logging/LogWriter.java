@@ -44,6 +44,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     /** The outputs that have been closed but had not terminated at the last check. */
     private final List<LogOutput> closing = new ArrayList<>();
 
+    private volatile String lastError = "";
     private volatile Settings current = new Settings(null, new HashMap<>());
 
     /** The logging settings with the outputs of their files. The map is never modified, and accepts a null name. */
@@ -103,6 +104,9 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         final Settings settings = current;
         final LogPriority priority = LogLine.priority(event);
         final LogLine line = new LogLine(event, priority, settings.logging());
+        if (priority.compareTo(LogPriority.ERR) <= 0) {
+            lastError = event.getFormattedMessage();
+        }
         final LogTarget target = line.target();
         final boolean forBlackBox = settings.logging().blackbox();
         final boolean passesThreshold = target.logs(priority);
@@ -131,6 +135,10 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         if (forSyslog) {
             syslog.add(line);
         }
+    }
+
+    String lastError() {
+        return lastError;
     }
 
     LogOutput blackBox() {

@@ -94,6 +94,11 @@ public final class LoggingSystem implements AutoCloseable {
         LogFile.checkAll(settings, writer.files()::containsKey);
     }
 
+    /** Returns the text of the last error that was logged, or an empty string. */
+    public String lastError() {
+        return writer.lastError();
+    }
+
     /** Applies new settings immediately, without accessing any file. Must not be called concurrently. */
     public void apply(final LoggingSettings settings) {
         writer.applySettings(settings);

@@ -53,9 +53,9 @@ final class WatchdogKeepAlive {
         }
         if (timeoutS != seconds) {
             LOGGER.warn("Could not change the Watchdog timeout from {} to {} seconds", before, seconds);
-            return;
         }
-        periodMs = timeoutS * MS_PER_S / 2;
+        // The driver may have kept or chosen a shorter timeout.
+        periodMs = Math.clamp(timeoutS, 1, seconds) * MS_PER_S / 2;
         timer.start(periodMs * NANOS_PER_MS);
         LOGGER.debug("The Watchdog timeout is {} seconds", timeoutS);
         LOGGER.debug("The tickle timeout is {} ms", periodMs);

@@ -291,8 +291,7 @@ final class FrameReceiver {
         if (!peer.isReachable() && mismatchLogLimit.permits(nowNs)) {
             LOG.error(
                     "Crypto mismatch: encryption is {} here, but appears to be {} on node {}. Set crypto_cipher and"
-                            + " crypto_hash on all nodes: they default to none, but to aes256 and sha256 in corosync"
-                            + " after 3.1.10",
+                            + " crypto_hash on all nodes: engines differ in their defaults",
                     isPlaintextOnly() ? "disabled" : "enabled",
                     isPlaintextOnly() ? "enabled" : "disabled",
                     peer.nodeId);

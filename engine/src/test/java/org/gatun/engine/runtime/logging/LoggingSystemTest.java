@@ -255,11 +255,15 @@ class LoggingSystemTest {
         CPG.info("before");
         logging.flush();
         Files.move(directory.resolve("log"), directory.resolve("log.1"));
-        CPG.info("between");
-        assertTrue(logging.reopen());
+        CPG.info("without a file");
+        logging.flush();
+        Files.move(directory.resolve("log"), directory.resolve("log.2"));
+        Files.createFile(directory.resolve("log"));
         CPG.info("after");
         logging.flush();
-        assertEquals(2, Files.readAllLines(directory.resolve("log.1")).size());
+        assertTrue(logging.reopen());
+        assertEquals(1, Files.readAllLines(directory.resolve("log.1")).size());
+        assertTrue(Files.readString(directory.resolve("log.2")).endsWith("] without a file\n"));
         assertTrue(Files.readString(directory.resolve("log")).endsWith("[CPG   ] after\n"));
     }
 
@@ -464,5 +468,12 @@ class LoggingSystemTest {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().contains("pipe"))
                 .count();
+    }
+
+    @Test
+    void shouldKeepEscapeSequencesAsText() throws ConfigurationException {
+        start("timestamp: off");
+        CPG.warn("node {}", "\033[2J");
+        assertEquals("warning [CPG   ] node <U+001B>[2J\n", written());
     }
 }

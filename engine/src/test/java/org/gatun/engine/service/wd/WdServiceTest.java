@@ -297,4 +297,17 @@ final class WdServiceTest {
         assertEquals(1, device.magicClose());
         assertEquals("V", java.nio.file.Files.readString(file));
     }
+
+    @Test
+    void shouldFollowAShorterTimeoutThatTheDeviceKeeps() {
+        hardware.timeoutSettable = false;
+        hardware.timeout = 30;
+        start(() -> {
+            set(DEVICE, "dog");
+            node.config().put(TIMEOUT, ConfigValue.ofU32(120));
+        });
+        hardware.take();
+        advance(15_000);
+        assertEquals(List.of("keep alive"), hardware.take());
+    }
 }

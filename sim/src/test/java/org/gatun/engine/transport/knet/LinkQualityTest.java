@@ -18,6 +18,7 @@ import java.util.function.ToLongFunction;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.model.KnetLink;
 import org.gatun.engine.config.model.SessionSettings;
+import org.gatun.engine.transport.LinkReport;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.libknet.KnetNode;
@@ -601,5 +602,39 @@ class LinkQualityTest {
         }
         assertTrue(statistic(0, "tx_pmtu_packets") > 1000);
         assertEquals(0, statistic(0, "black_holes"));
+    }
+
+    private LinkReport report() {
+        return LinkReport.of(new KnetLink(2, 0), /* isRated= */ true, name -> statistic(0, name));
+    }
+
+    /** A paused peer answers the pings that waited in its sockets. Those that were not sent, because the link was down, are not lost. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "interface {\nlinknumber: 1\nmcastport: 5405\n}"})
+    void shouldNotBlameALinkForThePauseOfItsPeer(final String secondLink) {
+        start(secondLink);
+        final long resumeNs = cluster.nowNs() + 5000 * MS;
+        queueingNs = datagram -> Math.max(0, resumeNs - cluster.nowNs());
+        run(20_000);
+        assertEquals(0, statistic(0, "degraded_count"));
+    }
+
+    @Test
+    void shouldBlameThePacketLengthOnlyForScatteredLoss() {
+        start(TWO_LINKS);
+        drops = datagram -> datagram.link() == 0 && isOutbound(datagram) && datagram.bytes().length > 600 && chance(25);
+        runWithRetransmissions(one, 10_000);
+        assertEquals(9000, report().lostBytes(), 16);
+
+        drops = datagram -> datagram.link() == 0 && cluster.nowNs() / MS % 900 < 300;
+        runWithRetransmissions(one, 20_000);
+        assertEquals(LinkReport.State.DEGRADED, report().state());
+        assertEquals(0, report().lostBytes(), "the link flaps");
+
+        drops = datagram -> datagram.link() == 0 && isOutbound(datagram) && datagram.bytes().length > 600 && chance(25);
+        queueingNs = datagram -> datagram.link() == 0 && datagram.bytes().length > 600 ? 40 * MS : 0;
+        runWithRetransmissions(one, 20_000);
+        assertEquals(LinkReport.State.DEGRADED, report().state());
+        assertEquals(0, report().lostBytes(), "the link is slow");
     }
 }

@@ -21,6 +21,7 @@ import org.gatun.engine.transport.knet.frame.KnetFrame;
  *            and the measurement need not be complete
  *  SENDING   one healthy link is already bad and another is clean,     IDLE, and the links are rated
  *            and the measurement need not be complete
+ *  SENDING   a link is down, and no link answers                       IDLE, without a rating
  *  SENDING   32 rounds sent                                            DRAINING
  *  DRAINING  every ping answered, or the retransmission timeout over   IDLE, and the links are rated
  * </pre>
@@ -147,6 +148,10 @@ final class LinkMeasurement {
         }
         if (rounds - answeredRounds() < WINDOW) {
             timer.reset();
+        } else if (isAnyLinkDown()) {
+            // That link gets no more pings, which a paused peer would answer on the others.
+            state = State.IDLE;
+            return Action.NONE;
         }
         if (!timer.poll(nowNs)) {
             nextNs = Math.min(nextNs, timer.deadlineNs());
@@ -184,6 +189,7 @@ final class LinkMeasurement {
                     if (length == Length.SHORT) {
                         link.quality.onRtt(nowNs - pingNs, nowNs);
                     }
+                    link.quality.sample.hasLateReply |= nowNs - pingNs > link.quality.rttLimitNs();
                     // A slow link needs long for a full ping even without a queue, so only its loss counts.
                     link.quality.sample.add(
                             round, length == Length.SHORT ? nowNs - pingNs : link.quality.minRttNs(), count);
@@ -285,6 +291,15 @@ final class LinkMeasurement {
             }
         }
         return passes;
+    }
+
+    private boolean isAnyLinkDown() {
+        for (final PeerLink link : links) {
+            if (link != null && !link.health.isUp()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isFullyAnswered() {

@@ -62,6 +62,9 @@ public final class LinkQuality {
     /** The figures of the last bad measurement. */
     private volatile LinkDegradation finding = new LinkDegradation(0, 0, 0, 0, 0, 0, 0);
 
+    /** Whether that measurement had {@link LinkSample#hasScatteredLoss}. */
+    private volatile boolean wasLossScattered;
+
     private long minRttNs = NO_RTT;
     /** The minimum round-trip time since the current window began. */
     private long windowMinRttNs = NO_RTT;
@@ -185,6 +188,7 @@ public final class LinkQuality {
                     sample.meanRttNs() / NANOS_PER_US,
                     minRttNs() / NANOS_PER_US,
                     packetBytes);
+            wasLossScattered = sample.hasScatteredLoss();
             clean = 0;
             if (!degraded) {
                 final boolean relapse = cleanRequired > 0 && nowNs - recoveredNs < RELAPSE_NS;
@@ -210,6 +214,7 @@ public final class LinkQuality {
             case "degraded_lost_outbound" -> finding.lostOutbound();
             case "degraded_lost_inbound" -> finding.lostInbound();
             case "degraded_packet_bytes" -> finding.packetBytes();
+            case "degraded_scattered" -> wasLossScattered ? 1 : 0;
             case "degraded_rtt_us" -> finding.rttUs();
             case "degraded_min_rtt_us" -> finding.minRttUs();
             default -> 0;

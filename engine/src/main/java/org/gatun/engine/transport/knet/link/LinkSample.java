@@ -15,6 +15,9 @@ final class LinkSample {
     /** For each reply, the number of quality pings that the peer had received, or {@link #NO_COUNT}. */
     private final int[] counts = new int[LinkMeasurement.ROUNDS];
 
+    /** Whether a reply took longer than the link's limit, whatever its recorded round-trip time. */
+    boolean hasLateReply;
+
     private int answered;
     private int first;
     private int last;
@@ -22,6 +25,7 @@ final class LinkSample {
     void clear() {
         Arrays.fill(rttNs, UNANSWERED);
         answered = 0;
+        hasLateReply = false;
         first = LinkMeasurement.ROUNDS;
         last = -1;
     }
@@ -63,6 +67,15 @@ final class LinkSample {
     /** Returns the last round that has a reply, or -1. */
     int lastAnswered() {
         return last;
+    }
+
+    /** Returns whether pings were lost here and there, and not in a queue or an outage. Those last for three rounds or more. */
+    boolean hasScatteredLoss() {
+        int runs = 0;
+        for (int round = first + 1; round < last; round++) {
+            runs += rttNs[round] == UNANSWERED && rttNs[round - 1] != UNANSWERED ? 1 : 0;
+        }
+        return runs > 0 && lostBetweenReplies() < 3 * runs && !hasLateReply;
     }
 
     /** Returns the mean round-trip time of the replies, or 0 if there are none. */
