@@ -14,6 +14,7 @@ import org.gatun.tools.admin.CheckTool;
 import org.gatun.tools.admin.ExplainTool;
 import org.gatun.tools.admin.LatencyTool;
 import org.gatun.tools.admin.MetricsTool;
+import org.gatun.tools.admin.ReportTool;
 import org.gatun.tools.admin.StatusTool;
 import org.gatun.tools.admin.TopTool;
 import org.gatun.tools.admin.WhyTool;
@@ -74,6 +75,7 @@ public final class GatunCommand {
             Map.entry("explain", ExplainTool::new),
             Map.entry("latency", LatencyTool::new),
             Map.entry("metrics", MetricsTool::new),
+            Map.entry("report", ReportTool::new),
             Map.entry("status", StatusTool::new),
             Map.entry("top", TopTool::new),
             Map.entry("why", WhyTool::new)));

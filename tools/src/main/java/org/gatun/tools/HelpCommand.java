@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
 final class HelpCommand implements Callable<Integer> {
     /** The headings of {@code gatun --help} with their commands, the most frequently used first. */
     private static final List<Map.Entry<String, List<String>>> GROUPS = List.of(
-            Map.entry("Monitor and diagnose", List.of("status", "top", "why", "explain", "latency", "metrics")),
+            Map.entry(
+                    "Monitor and diagnose", List.of("status", "top", "why", "explain", "latency", "metrics", "report")),
             Map.entry("Configure and migrate", List.of("check", "advise", "adopt", "switch")),
             Map.entry("Run and develop applications", List.of("store", "sam", "dev", "demo")),
             Map.entry(

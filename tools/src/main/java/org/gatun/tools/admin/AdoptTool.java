@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "adopt",
         description = {
-            "Checks whether this node can migrate from C corosync to Gatun now. Lists the differences in behaviour. "
+            "Checks whether this node can migrate from C corosync to Gatun now. Lists what this cluster gains, and its limits. "
                     + "Changes nothing: gatun switch runs this check and then migrates the node.",
             "The exit status is 0 if the node is ready to migrate, otherwise 1."
         })
@@ -39,7 +39,7 @@ public final class AdoptTool extends AdminTool {
     @Override
     protected int run() throws CsException {
         final MigrationCheck check =
-                MigrationCheck.of(file, findEngine(), HostResolver.ofSystem(), MigrationHostState.inspect());
+                MigrationCheck.of(file, findEngine(), HostResolver.ofSystem(), MigrationHostState.inspect(endpoint()));
         if (isJson) {
             output().line(new Json()
                     .put("ready", check.isReady())

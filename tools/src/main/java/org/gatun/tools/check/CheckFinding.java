@@ -5,6 +5,7 @@ import java.util.Locale;
 import org.gatun.engine.config.HostCheck;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.parser.VisibleText;
 import org.gatun.tools.text.Json;
 
 /**
@@ -60,6 +61,6 @@ public record CheckFinding(Level level, String key, String text) {
 
     /** Returns the finding as an indented line of a list. */
     public String line() {
-        return "  %-9s%s: %s".formatted(level.name().toLowerCase(Locale.ROOT), key, text);
+        return VisibleText.of("  %-9s%s: %s".formatted(level.name().toLowerCase(Locale.ROOT), key, text));
     }
 }

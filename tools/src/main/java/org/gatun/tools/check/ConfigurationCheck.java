@@ -20,6 +20,7 @@ import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.runtime.EngineConfiguration;
 import org.gatun.engine.runtime.logging.LogFile;
+import org.gatun.tools.cli.Tool;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.TerminalText;
 
@@ -47,12 +48,15 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
             try {
                 final NodeConfigFiles file = NodeConfigFiles.read(path, i == 0, names);
                 valid.add(file);
-                findings.addAll(file.misspelledKeys());
+                findings.addAll(file.ineffectiveKeys());
+                findings.addAll(DeviceCheck.of(file.file()));
                 findings.addAll(file.quorumProblems());
                 findings.addAll(file.duplicates());
                 if (i == 0) {
                     findings.addAll(file.loopbackWarnings());
                     findings.addAll(HostPlatform.LOCAL.checkLocalCopy(path));
+                    findings.addAll(DeviceCheck.ofHost(file.file()));
+                    findings.addAll(environment());
                 }
                 if (i == 0 && engine.isEmpty()) {
                     findings.addAll(CheckFinding.ofHost(file.nodes(), 0, host));
@@ -70,6 +74,17 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
         }
         findings.addAll(compare(valid));
         return new ConfigurationCheck(findings, engine.map(running -> reload(running, file(paths.getFirst()), names)));
+    }
+
+    /** Returns what the engine's launcher finds in the unit's environment files. */
+    private static List<CheckFinding> environment() {
+        return Optional.ofNullable(System.getenv(Tool.HOME_VARIABLE)).stream()
+                .flatMap(home -> MigrationHostState.output(home + "/sbin/gatund", "--check-environment")
+                        .lines())
+                .map(line -> line.contains("has no effect")
+                        ? CheckFinding.warning("environment", line)
+                        : CheckFinding.error("environment", line))
+                .toList();
     }
 
     /** Repeats the validation of {@code gatund -t}. The other nodes' files need not suit this host. */

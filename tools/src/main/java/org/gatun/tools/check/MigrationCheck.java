@@ -17,6 +17,7 @@ import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.MisspelledKey;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.model.CryptoAlgorithms;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
@@ -81,10 +82,14 @@ public final class MigrationCheck {
                     "differs from the running configuration and takes effect on restart: gatun check shows the "
                             + "differences"));
         }
-        if (migration.isReady()) {
-            try {
-                migration.configuration(path, names);
-            } catch (final ConfigurationException e) {
+        try {
+            final ConfigFile file = ConfigFile.read(path);
+            migration.encryption(file.keys());
+            if (migration.isReady()) {
+                migration.configuration(file, names);
+            }
+        } catch (final ConfigurationException e) {
+            if (migration.isReady()) {
                 migration.findings.add(CheckFinding.error(path.toString(), e.getMessage()));
             }
         }
@@ -93,28 +98,49 @@ public final class MigrationCheck {
         return migration;
     }
 
+    /** Compares Gatun's encryption with that of the running engine, or else of the installed C corosync. service.sh looks for the error. */
+    private void encryption(final ConfigMap keys) {
+        final CryptoAlgorithms next = CryptoAlgorithms.of(keys);
+        final ConfigMap presentKeys = engine.map(EngineState::keys).orElse(keys);
+        final CryptoAlgorithms present = host.corosyncDefault()
+                .map(byDefault -> CryptoAlgorithms.ofCorosync(presentKeys, byDefault))
+                .or(() -> engine.map(EngineState::encryption))
+                .orElse(next);
+        final boolean isSecauthValid = List.of("on", "off").contains(keys.getString(CryptoAlgorithms.SECAUTH, "on"));
+        if (present.equals(next) && isSecauthValid) {
+            return;
+        }
+        final boolean namesAlgorithm =
+                keys.get(CryptoAlgorithms.CIPHER) != null || keys.get(CryptoAlgorithms.HASH) != null;
+        final String lines = present.hasHash() || (namesAlgorithm && isSecauthValid)
+                ? "\"crypto_cipher: " + present.cipher() + "\" and \"crypto_hash: " + present.hash() + '"'
+                : "\"secauth: off\"";
+        findings.add(new CheckFinding(
+                engine.isPresent() ? CheckFinding.Level.ERROR : CheckFinding.Level.WARNING,
+                "encryption",
+                (engine.isPresent() ? "the running engine" : "the installed C corosync") + " uses " + present.describe()
+                        + ", but with this file Gatun would "
+                        + (isSecauthValid ? "use " + next.describe() : "refuse the value of secauth")
+                        + ". To keep the ring as it is, put " + lines + " in the totem section on all nodes"));
+    }
+
     /** Checks the configuration as the engine will read it on this host. */
-    private void configuration(final Path path, final HostResolver names) throws ConfigurationException {
-        final ConfigFile file = ConfigFile.read(path);
+    private void configuration(final ConfigFile file, final HostResolver names) throws ConfigurationException {
         final GatunSettings gatunSettings = GatunSettings.read(file);
         final TotemSettings totem = new TotemConfigReader(file, names).read();
         keys(file);
+        totem.publish(file.keys());
         if (totem.knet() != null && totem.knet().crypto().isEnabled()) {
             keyPermissions(CryptoConfigReader.keyFile(file));
+        }
+        if (!isGatun()) {
+            findings.addAll(MigrationOutlook.of(file.keys(), totem, gatunSettings));
         }
         if (engine.isEmpty()) {
             ports(totem);
             return;
         }
         final EngineState running = engine.get();
-        if (gatunSettings.failureDetection() == GatunSettings.FailureDetection.FAST && !running.isGatun()) {
-            findings.add(CheckFinding.note(
-                    "failover",
-                    "once all nodes run Gatun, a node whose engine has exited is "
-                            + "excluded in 0.1 s instead of "
-                            + FailureDetectionTimeouts.of(running.keys()).failoverMs() / 1000.0
-                            + " s"));
-        }
         peers(totem, running);
         quorum(totem.localNode().nodeId(), running);
     }

@@ -17,6 +17,7 @@ import org.gatun.engine.config.MisspelledKey;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.model.CryptoAlgorithms;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
@@ -26,6 +27,7 @@ import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TotemTunables;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.config.parser.VisibleText;
 
 /**
  * A node's validated {@code corosync.conf} and authkey, for comparison with other nodes. It holds effective values, so
@@ -39,7 +41,6 @@ record NodeConfigFiles(
     /** The setting under which the authkey's fingerprint is compared. The key itself is never shown. */
     static final String KEY = "totem.key";
 
-    private static final String SECAUTH = "totem.secauth";
     private static final String KEY_FILE = "totem.keyfile";
     /** A placeholder for a missing authkey, long enough to pass validation. */
     private static final String PLACEHOLDER_KEY = "-".repeat(200);
@@ -101,14 +102,14 @@ record NodeConfigFiles(
             keys.put(prefix + "mcastport", ConfigValue.ofU16(link.port()));
             keys.put(prefix + "knet_transport", ConfigValue.ofString(link.knetSctp() ? "sctp" : "udp"));
         }
-        for (final String key : List.of(KEY, KEY_FILE, SECAUTH)) {
+        for (final String key : List.of(KEY, KEY_FILE, CryptoAlgorithms.SECAUTH)) {
             keys.delete(key);
         }
         if (totem.knet() != null) {
             final String cipher = totem.knet().crypto().cipher();
             final String hash = totem.knet().crypto().hash();
-            keys.put("totem.crypto_cipher", ConfigValue.ofString(cipher));
-            keys.put("totem.crypto_hash", ConfigValue.ofString(hash));
+            keys.put(CryptoAlgorithms.CIPHER, ConfigValue.ofString(cipher));
+            keys.put(CryptoAlgorithms.HASH, ConfigValue.ofString(hash));
             if (hasKey) {
                 keys.put(KEY, ConfigValue.ofString("sha256 " + totem.key().fingerprint()));
             }
@@ -135,7 +136,9 @@ record NodeConfigFiles(
      * explicitly.
      */
     private String origin(final Setting setting) {
-        return setting.key().startsWith("totem.crypto_") && !file.sets(setting.key()) ? SECAUTH : setting.key();
+        return setting.key().startsWith("totem.crypto_") && !file.sets(setting.key())
+                ? CryptoAlgorithms.SECAUTH
+                : setting.key();
     }
 
     /**
@@ -196,11 +199,24 @@ record NodeConfigFiles(
         }
     }
 
-    /** Returns a warning for each key that is probably a misspelling of a known one. */
-    List<CheckFinding> misspelledKeys() {
-        return MisspelledKey.findAll(file).stream()
-                .map(key -> CheckFinding.warning(key.key(), key.describe()))
-                .toList();
+    /** Returns a warning for each key that is misspelled, misplaced or repeated, or whose value has an invisible character. */
+    List<CheckFinding> ineffectiveKeys() {
+        final List<CheckFinding> findings = new ArrayList<>();
+        MisspelledKey.findAll(file).forEach(key -> findings.add(CheckFinding.warning(key.key(), key.describe())));
+        file.repetitions()
+                .forEach(key -> findings.add(CheckFinding.warning(
+                        key.key(),
+                        "is set twice: " + key.ignored() + " has no effect, because " + key.used() + " overrides it")));
+        for (final String key : file.keys().list("")) {
+            final String value = file.keys().getString(key, "");
+            if (file.sets(key) && !VisibleText.of(value).equals(value)) {
+                findings.add(CheckFinding.warning(
+                        key,
+                        "has an invisible character (" + file.where(key) + ')'
+                                + (key.endsWith(".key") ? "" : ": " + value)));
+            }
+        }
+        return findings;
     }
 
     /** Returns a finding for each quorum setting that is invalid, dangerous or has no effect. */

@@ -14,6 +14,7 @@ import org.gatun.engine.config.ReloadRules;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.model.CryptoAlgorithms;
 import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
@@ -51,6 +52,16 @@ final class ReloadPreview {
         final ConfigFile running = ConfigFile.of("the running engine", engine.keys());
         // The file of the running key may be gone. Its fingerprint is compared instead.
         NodeConfigFiles.useAnyKey(running.keys());
+        // Another engine may have read these keys differently.
+        running.keys().delete(CryptoAlgorithms.SECAUTH);
+        running.keys()
+                .put(
+                        CryptoAlgorithms.CIPHER,
+                        ConfigValue.ofString(engine.encryption().cipher()));
+        running.keys()
+                .put(
+                        CryptoAlgorithms.HASH,
+                        ConfigValue.ofString(engine.encryption().hash()));
         // A name may have had another address when the engine resolved it. C corosync does not publish that.
         final NodelistHostResolver oldNames =
                 names.withResolved(Objects.toString(engine.statistics().get("stats.engine.resolved_names"), ""));

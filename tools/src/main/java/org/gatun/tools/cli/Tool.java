@@ -21,6 +21,9 @@ public abstract class Tool {
     /** The prefix of the names of C corosync's tools. */
     public static final String C_PREFIX = "corosync-";
 
+    /** The environment variable in which the launcher names the installation's directory. */
+    public static final String HOME_VARIABLE = "GATUN_HOME";
+
     private static final int RETRIES = 10;
     private static final int RETRY_MS = 1000;
 

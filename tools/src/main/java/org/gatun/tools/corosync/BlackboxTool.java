@@ -3,7 +3,6 @@ package org.gatun.tools.corosync;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +11,7 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
+import org.gatun.natives.linux.Clock;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.Tool;
 import org.gatun.tools.cli.ToolFailure;
@@ -90,7 +90,7 @@ public final class BlackboxTool extends Tool {
 
     private void print(final BlackboxReader.Line line) {
         output().line(String.format("%-7s ", line.priority())
-                + TIME.format(line.time().atZone(ZoneId.systemDefault()))
+                + TIME.format(Clock.localTime(line.time()))
                 + ' ' + line.function()
                 + '(' + line.line() + "):" + line.tags() + ": " + line.message());
     }

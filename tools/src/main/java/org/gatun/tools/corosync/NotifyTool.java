@@ -35,8 +35,6 @@ import picocli.CommandLine.Command;
                 "Reports membership, quorum, client connection and link events to syslog, as SNMP traps or as D-Bus "
                         + "signals.")
 public final class NotifyTool extends Tool {
-    /** The environment variable that holds the installation directory. */
-    private static final String HOME_VARIABLE = "GATUN_HOME";
 
     private static final int PROGRAM_TIMEOUT_S = 10;
 

@@ -2,6 +2,7 @@ package org.gatun.tools.health;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,7 +42,10 @@ public final class LinkProblems {
                 .collect(Collectors.toSet());
         disconnected = pairs(entry -> isDisconnected(entry)
                 && matrix.links(entry.from(), entry.link().nodeId()).size() > 1);
-        add("link-down", "all links are DOWN between " + describe(disconnected), disconnected);
+        add(
+                "link-down",
+                "all links are DOWN between " + describe(disconnected) + ends(matrix.numbers(), disconnected),
+                disconnected);
         addSuspects(disconnected);
         matrix.numbers().forEach(number -> check(number, State.DOWN, "link-down", ""));
         matrix.numbers()
@@ -87,6 +91,7 @@ public final class LinkProblems {
                 && pairs.containsAll(pairs(entry -> entry.link().number() == number));
         final String start = "link " + number + " is " + condition + " between ";
         pairs.removeAll(disconnected);
+        final String ends = condition == State.DOWN ? ends(List.of(number), pairs) : "";
         if (isEverywhere && nodes(pairs).containsAll(state.members())) {
             final String members = matrix.unknown().size() > 1
                     ? "all members whose links are known"
@@ -96,12 +101,26 @@ public final class LinkProblems {
             add(
                     id,
                     start + members + (isConnected ? ", but another link still connects them" : "")
-                            + ". Check its switch",
+                            + ". Check its switch" + ends,
                     pairs);
         } else {
-            add(id, start + describe(pairs) + remedy, pairs);
+            add(id, start + describe(pairs) + remedy + ends, pairs);
             addSuspects(pairs);
         }
+    }
+
+    /** Returns a sentence with the addresses of dead links. The likely culprit and the local node come first. */
+    private String ends(final List<Integer> numbers, final Set<List<Integer>> pairs) {
+        final List<String> ends = nodes(pairs).stream()
+                .sorted(Comparator.comparing(
+                        id -> id != state.localNodeId() && !sharedNode(pairs).equals(Optional.of(id))))
+                .flatMap(id -> numbers.stream()
+                        .flatMap(number -> state.linkEnd(id, number).stream())
+                        .reduce((one, other) -> one + " and " + other)
+                        .map(own -> state.label(id) + " has " + own)
+                        .stream())
+                .toList();
+        return ends.isEmpty() ? "" : ". Addresses: " + TerminalText.someOf(ends);
     }
 
     private void add(final String id, final String text, final Set<List<Integer>> pairs) {

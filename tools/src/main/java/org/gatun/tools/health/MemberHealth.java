@@ -71,6 +71,7 @@ final class MemberHealth {
         health.checkRejections();
         health.checkChanges();
         health.checkJournals();
+        health.checkClients();
         health.problems.addAll(ReplicaHealth.of(state, health.reports));
         return health.problems;
     }
@@ -232,6 +233,17 @@ final class MemberHealth {
                             + text(nodes.getFirst(), HealthReport.JOURNAL_FAILURE)
                             + ". Check the state directory and its disk",
                     nodes);
+        }
+    }
+
+    private void checkClients() {
+        for (final int member :
+                members(id -> !text(id, HealthReport.SLOW_CLIENT).isEmpty())) {
+            warn(
+                    "client-dropped",
+                    state.label(member) + " has just dropped the client " + text(member, HealthReport.SLOW_CLIENT)
+                            + ", which did not read its events. Check whether that program hangs, and restart it",
+                    List.of(member));
         }
     }
 

@@ -132,6 +132,14 @@ public final class QuorumDevice {
                         + (isSilent ? ", and whether corosync-qdevice hangs" : ""));
         warn(
                 problems,
+                "heuristics-failed",
+                "the heuristics of the quorum device fail on ",
+                state.members().stream()
+                        .filter(id -> connectionWord(id, 2).equals(Optional.of(QdeviceSocket.HEURISTICS_FAILED)))
+                        .toList(),
+                "In a split, the arbiter prefers the other nodes. Run the commands of quorum.device.heuristics there");
+        warn(
+                problems,
                 "qdevice-unregistered",
                 "the quorum device is not registered on ",
                 members(Vote.NOT_REGISTERED),

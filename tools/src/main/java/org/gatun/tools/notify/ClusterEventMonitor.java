@@ -2,10 +2,12 @@ package org.gatun.tools.notify;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.net.InetAddress;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,6 +24,7 @@ import org.gatun.ipc.api.RingId;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.Resolver;
 
 /**
  * Monitors an engine and reports membership, quorum, client connection and link changes to a listener. Not thread-safe;
@@ -33,6 +36,12 @@ public final class ClusterEventMonitor implements QuorumListener {
     private static final Pattern CONNECTION_NAME =
             Pattern.compile("stats\\.ipcs\\.service-?\\d+\\.(-?\\d+)\\.([^.]+)\\.procname");
     private static final Pattern LINK_STATE = Pattern.compile("stats\\.knet\\.node(\\d+)\\.link(\\d+)\\.connected");
+
+    /** Enough for the hosts file or a name server that works. */
+    private static final long FIRST_LOOKUP_MS = 300;
+
+    /** The last known name of each address. */
+    private final Map<String, String> names = new ConcurrentHashMap<>();
 
     private final Cmap settings;
     private final Cmap statistics;
@@ -70,6 +79,11 @@ public final class ClusterEventMonitor implements QuorumListener {
                 (change, key, now, before) -> member(key, now));
         statistics.trackPrefix(CONNECTIONS, EnumSet.of(Cmap.Event.ADD, Cmap.Event.DELETE), this::connection);
         statistics.trackPrefix(LINKS, EnumSet.of(Cmap.Event.ADD, Cmap.Event.DELETE), this::onLinkAddedOrRemoved);
+        for (final String key : settings.keys(MemberCmapKeys.PREFIX)) {
+            if (resolvesNames && key.endsWith(".ip")) {
+                lookUp(address(key));
+            }
+        }
         for (final String key : statistics.keys(LINKS)) {
             trackLink(key);
         }
@@ -105,13 +119,27 @@ public final class ClusterEventMonitor implements QuorumListener {
         }
     }
 
-    /** Returns the host name of an address, or the address itself if it has none. May block on DNS. */
-    private static String hostName(final String address) {
+    /** Returns the last known name of an address, or the address itself. The name server may have failed with the cluster. */
+    private String hostName(final String address) {
+        final boolean isNew = !names.containsKey(address);
+        final Thread lookup = lookUp(address);
         try {
-            return InetAddress.ofLiteral(address).getCanonicalHostName();
-        } catch (final IllegalArgumentException e) {
-            return address;
+            lookup.join(Duration.ofMillis(isNew ? FIRST_LOOKUP_MS : 0));
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
+        return names.get(address);
+    }
+
+    private Thread lookUp(final String address) {
+        names.putIfAbsent(address, address);
+        return Thread.ofPlatform()
+                .daemon()
+                .start(() -> Resolver.getaddrinfo(address).stream()
+                        .map(Resolver::getnameinfo)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .ifPresent(name -> names.put(address, name)));
     }
 
     private void connection(final Change change, final String key, final CmapValue now, final CmapValue before) {

@@ -15,12 +15,12 @@ import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
 /** Finds out from the kernel whether an engine that does not respond gets CPU time. Thread-safe. */
-final class EngineActivity {
+public final class EngineActivity {
     private final IpcEndpoint endpoint;
     /** Kept while the process exists, because each connection stays in the listen backlog of a hung engine. */
     private int pid = -1;
 
-    EngineActivity(final IpcEndpoint endpoint) {
+    public EngineActivity(final IpcEndpoint endpoint) {
         this.endpoint = endpoint;
     }
 
@@ -40,7 +40,7 @@ final class EngineActivity {
     }
 
     /** Returns the pid, 0 in another PID namespace, or -1. The engine need not accept the connection. */
-    private int listenerPid() {
+    public int listenerPid() {
         final int fd = Sockets.socket(LinuxAbi.AF_UNIX, LinuxAbi.SOCK_STREAM | LinuxAbi.SOCK_NONBLOCK, 0);
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES);

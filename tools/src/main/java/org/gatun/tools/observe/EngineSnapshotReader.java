@@ -283,11 +283,12 @@ public final class EngineSnapshotReader implements AutoCloseable {
             if (extra == Extra.CLUSTER) {
                 final Set<Integer> gatun = new HashSet<>(nodes);
                 gatun.removeIf(id -> !stats.containsKey(ConfigSummary.key(id)));
-                collect(
-                        stats,
-                        MemberReport.LINKS,
-                        collect(stats, MemberReport.HEALTH, gatun, HEALTH_TIMEOUT),
-                        LINKS_TIMEOUT);
+                final Set<Integer> responsive = collect(stats, MemberReport.HEALTH, gatun, HEALTH_TIMEOUT);
+                collect(stats, MemberReport.LINKS, responsive, LINKS_TIMEOUT);
+                // The local journal is evidence also if no member replies.
+                final CmapValue journal = stats.get(MemberReport.JOURNAL.key(local));
+                collect(stats, MemberReport.JOURNAL, responsive, LINKS_TIMEOUT);
+                stats.computeIfAbsent(MemberReport.JOURNAL.key(local), _ -> journal);
             }
             final List<CpgIterationEntry> processes = groups == null ? List.of() : readGroups(state);
             return new EngineState(atNs, state, stats, ring, isQuorate, nodes, local, infos, processes);

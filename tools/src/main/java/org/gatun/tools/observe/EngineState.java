@@ -9,6 +9,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CpgIterationEntry;
@@ -16,12 +18,15 @@ import org.gatun.client.VoteQuorumInfo;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.config.model.CryptoAlgorithms;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.KnetLink;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.engine.service.votequorum.QuorumPrediction;
 import org.gatun.engine.transport.LinkDegradation;
 import org.gatun.engine.transport.LinkReport;
 import org.gatun.ipc.api.RingId;
+import org.gatun.natives.linux.NetworkInterfaces;
 import org.gatun.tools.text.TerminalText;
 
 /**
@@ -127,6 +132,21 @@ public record EngineState(
         return statistics.keySet().stream().anyMatch(key -> key.startsWith("stats.engine."));
     }
 
+    /**
+     * Returns the cipher and hash of the engine. C corosync does not publish them, and its default depends on its build. If its keys leave
+     * both open, its statistics show the default once it has a peer. Otherwise this assumes a build that does not encrypt by default.
+     */
+    public CryptoAlgorithms encryption() {
+        final ConfigMap keys = keys();
+        final CmapValue fingerprint = statistics.get("stats.engine.key_fingerprint");
+        if (fingerprint != null) {
+            return fingerprint.toString().isEmpty() ? CryptoAlgorithms.NONE : CryptoAlgorithms.of(keys);
+        }
+        final boolean encryptsByDefault =
+                CryptoAlgorithms.areUnstated(keys) && number("stats.knet.handle.tx_crypt_packets") > 0;
+        return CryptoAlgorithms.ofCorosync(keys, encryptsByDefault ? CryptoAlgorithms.STANDARD : CryptoAlgorithms.NONE);
+    }
+
     /** Returns true if the engine does not yet send with the key, cipher and hash of its configuration. */
     public boolean isCryptoChangePending() {
         return number("stats.engine.crypto_change_pending") != 0;
@@ -186,6 +206,29 @@ public record EngineState(
                         + (peers.size() == 1 ? "all reachable peers" : TerminalText.someOf(used.getValue())))
                 .reduce((one, other) -> one + "; " + other)
                 .map(links -> "In use from this node: " + links);
+    }
+
+    /** Returns a node's address on a link, and for the local node its interface, as in {@code 10.0.1.1 on eth1}. It may be unknown. */
+    public Optional<String> linkEnd(final int nodeId, final int link) {
+        final Matcher used =
+                Pattern.compile("r\\(" + link + "\\) ip\\((.+?)\\)").matcher(text(MemberCmapKeys.key(nodeId, "ip")));
+        final Optional<String> address = used.find()
+                ? Optional.of(used.group(1))
+                : settings.keySet().stream()
+                        .filter(key ->
+                                key.startsWith(NODES) && key.endsWith(".nodeid") && nodeId(settings.get(key)) == nodeId)
+                        .map(key -> text(key.replace("nodeid", "ring" + link + "_addr")))
+                        .filter(text -> !text.isEmpty())
+                        .findFirst();
+        return address.map(text -> nodeId != localNodeId
+                ? text
+                : text + " on "
+                        + NetworkInterfaces.getifaddrs().stream()
+                                .filter(own ->
+                                        IpAddressFormatter.of(own.address()).equals(text.replaceFirst("%.*", "")))
+                                .map(NetworkInterfaces.InterfaceAddress::name)
+                                .findFirst()
+                                .orElse("no interface"));
     }
 
     /** Returns sentences about the present and past degradations and MTU black holes of the links to a node. */
@@ -253,6 +296,13 @@ public record EngineState(
         /** Returns one sentence for each kind of trouble that the engine has found on this link. */
         private List<String> findings() {
             final List<String> findings = new ArrayList<>();
+            if (!isConnected() && state.members().contains(nodeId)) {
+                findings.add(name() + " is down"
+                        + state.linkEnd(state.localNodeId(), number)
+                                .map(end -> ", from " + end)
+                                .orElse("")
+                        + state.linkEnd(nodeId, number).map(end -> " to " + end).orElse("") + '.');
+            }
             if (isDegraded()) {
                 findings.add(degradation());
             } else if (quality("degraded_count") > 0) {

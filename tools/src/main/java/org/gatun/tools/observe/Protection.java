@@ -3,6 +3,7 @@ package org.gatun.tools.observe;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.gatun.engine.config.model.CryptoAlgorithms;
 
 /** How the traffic between the local node and a peer is protected, the weakest first. Does not affect cluster health. */
 public enum Protection {
@@ -63,26 +64,7 @@ public enum Protection {
         if (state.number("stats.engine.node" + Integer.toUnsignedString(nodeId) + ".session") != 0) {
             return Optional.of(SESSION_KEYS);
         }
-        if (!isEnabled(state, "totem.crypto_hash")) {
-            return Optional.of(NONE);
-        }
-        return Optional.of(isEnabled(state, "totem.crypto_cipher") ? SHARED_KEY : HASH_ONLY);
-    }
-
-    private static boolean isEnabled(final EngineState state, final String key) {
-        final String algorithm = state.text(key);
-        if (!algorithm.isEmpty()) {
-            return !algorithm.equals("none");
-        }
-        final String secauth = state.text("totem.secauth");
-        if (!secauth.isEmpty()) {
-            return secauth.equals("on");
-        }
-        // Corosync after 3.1.10 encrypts by default, which only its statistics show. With an explicit hash, they do not
-        // show whether there is a cipher, so assume none.
-        final boolean isGatun = state.statistics().containsKey("stats.engine.key_fingerprint");
-        return !isGatun
-                && state.text("totem.crypto_hash").isEmpty()
-                && state.number("stats.knet.handle.tx_crypt_packets") > 0;
+        final CryptoAlgorithms algorithms = state.encryption();
+        return Optional.of(!algorithms.hasHash() ? NONE : algorithms.hasCipher() ? SHARED_KEY : HASH_ONLY);
     }
 }

@@ -1,8 +1,6 @@
 package org.gatun.tools.status;
 
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,15 +15,13 @@ import org.gatun.engine.service.MemberReport;
 import org.gatun.tools.health.ClusterHealth;
 import org.gatun.tools.health.ClusterHealth.Problem;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.why.Timeline;
 
 /**
  * Since when problems have lasted. The engine's journal dates missing nodes, the loss of quorum and that of the device's vote.
  * For other problems, only repeated assessments give a bound. Not thread-safe.
  */
 public final class ProblemOnsets {
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
-
     /**
      * The start of a problem.
      *
@@ -34,7 +30,7 @@ public final class ProblemOnsets {
     public record Onset(Instant at, boolean isExact) {
         /** Returns an indented line to print below the problem. */
         public String line() {
-            return (isExact ? "  since " : "  at least since ") + TIME.format(at);
+            return (isExact ? "  since " : "  at least since ") + Timeline.time(at);
         }
     }
 

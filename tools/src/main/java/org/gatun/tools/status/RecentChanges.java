@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.gatun.client.CmapValue;
@@ -74,7 +75,7 @@ public final class RecentChanges {
 
     /**
      * Returns the changes of members and votes, and the stalls, since the engine's start or a gap in its journal, oldest
-     * first. C corosync records none.
+     * first. Their causes come from the journals of all members, as in {@code gatun why}. C corosync records none.
      */
     public static List<Change> recorded(final EngineState state) {
         final CmapValue text = state.statistics().get(MemberReport.JOURNAL.key(state.localNodeId()));
@@ -82,7 +83,12 @@ public final class RecentChanges {
             return List.of();
         }
         final Journal journal = Journal.parse(text.toString());
-        final Timeline timeline = new Timeline(Map.of(state.localNodeId(), journal), state.nodes());
+        final Map<Integer, Journal> journals = new LinkedHashMap<>(Map.of(state.localNodeId(), journal));
+        for (final int member : state.members()) {
+            final CmapValue other = state.statistics().get(MemberReport.JOURNAL.key(member));
+            journals.computeIfAbsent(member, _ -> other == null ? null : Journal.parse(other.toString()));
+        }
+        final Timeline timeline = new Timeline(journals, state.nodes());
         final List<Change> changes = new ArrayList<>();
         List<Integer> members = List.of();
         boolean isQuorate = false;
@@ -95,7 +101,7 @@ public final class RecentChanges {
             isQuorate = entry.has(QUORUM) ? !entry.denies(QUORUM) : isQuorate && !members.isEmpty();
             if (!members.isEmpty() && entry.kind() != Kind.RELOAD && entry.kind() != Kind.REFUSAL) {
                 for (final Timeline.Event event : timeline.eventsOf(entry)) {
-                    changes.add(new Change(event.ring(), event.at(), members, isQuorate, event.text()));
+                    changes.add(new Change(entry.text(RING), event.at(), members, isQuorate, event.text()));
                 }
             }
         }

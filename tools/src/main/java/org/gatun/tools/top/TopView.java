@@ -4,7 +4,6 @@ import static org.gatun.tools.text.TerminalText.number;
 import static org.gatun.tools.text.TerminalText.printable;
 
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.gatun.ipc.api.RingId;
+import org.gatun.natives.linux.Clock;
 import org.gatun.tools.health.ClusterHealth;
 import org.gatun.tools.health.QuorumDevice;
 import org.gatun.tools.observe.DurationHistogram;
@@ -33,11 +33,9 @@ import org.gatun.tools.text.TerminalText;
  * between two snapshots.
  */
 public final class TopView {
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneId.systemDefault());
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
     /** The format for times that may be weeks in the past. */
-    private static final DateTimeFormatter DAY_AND_TIME =
-            DateTimeFormatter.ofPattern("d MMM HH:mm", Locale.ENGLISH).withZone(ZoneId.systemDefault());
+    private static final DateTimeFormatter DAY_AND_TIME = DateTimeFormatter.ofPattern("d MMM HH:mm", Locale.ENGLISH);
 
     private static final double NANOS_PER_S = 1e9;
     private static final double MICROS_PER_MS = 1e3;
@@ -80,7 +78,7 @@ public final class TopView {
             final ClusterHealth health, final HostIdentity identity, final Instant time, final int width) {
         final List<ScreenRow> rows = new ArrayList<>();
         health.problems().forEach(problem -> rows.addAll(wrap(problem, width)));
-        rows.addFirst(ScreenRow.title(health.severity(), TIME.format(time) + ' ' + identity.line()));
+        rows.addFirst(ScreenRow.title(health.severity(), TIME.format(Clock.localTime(time)) + ' ' + identity.line()));
         return rows;
     }
 
@@ -97,7 +95,7 @@ public final class TopView {
                 health.severity(),
                 text(
                         "%s %s  node %s  ring %s",
-                        TIME.format(time),
+                        TIME.format(Clock.localTime(time)),
                         printable(cluster.isEmpty() ? "cluster" : cluster),
                         Integer.toUnsignedString(now.localNodeId()),
                         now.ring().map(RingId::toString).orElse("?"))));
@@ -147,8 +145,8 @@ public final class TopView {
                 pauseMs == 0
                         ? "none near the token timeout"
                         : "last " + time(pauseMs / MILLIS_PER_S) + " on "
-                                + DAY_AND_TIME.format(
-                                        Instant.ofEpochMilli((long) now.number("stats.schedmiss.0.timestamp")))));
+                                + DAY_AND_TIME.format(Clock.localTime(
+                                        Instant.ofEpochMilli((long) now.number("stats.schedmiss.0.timestamp"))))));
     }
 
     /** Adds the traffic of each link number, summed over all peers. */

@@ -17,7 +17,6 @@ import static org.gatun.engine.journal.JournalField.UP_LINKS;
 import static org.gatun.engine.journal.JournalField.WAS;
 
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,6 +38,7 @@ import java.util.stream.Collectors;
 import org.gatun.engine.journal.Journal;
 import org.gatun.engine.journal.JournalEntry;
 import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.natives.linux.Clock;
 
 /** Merges the journals of several nodes into one list of events, each told once. Not thread-safe. */
 public final class Timeline {
@@ -60,7 +60,7 @@ public final class Timeline {
      */
     public record Event(String ring, Instant at, Set<Integer> involvedNodes, String text, List<String> details) {}
 
-    /** An event with the entry that dates it. */
+    /** An event with the entry of the first journal that belongs to it, or else the one that dates it. */
     private record Dated(Observation by, long orderMs, Event event) {}
 
     private final Map<Integer, Journal> journals;
@@ -93,18 +93,18 @@ public final class Timeline {
                 .forEach(one -> known.putIfAbsent(one.entry.nodes(NODE).getFirst(), one.entry.text(TEXT)));
         names = new HostNames(known);
 
-        for (final List<Observation> reports : group(
-                        select(OutageEvidence::endsRing), one -> one.oldRing.isEmpty() ? one : one.oldRing)
-                .values()) {
+        final Map<Object, List<Observation>> outages =
+                group(select(OutageEvidence::endsRing), one -> one.oldRing.isEmpty() ? one : one.oldRing);
+        for (final List<Observation> reports : outages.values()) {
             final OutageEvidence evidence = new OutageEvidence(reports);
             final LinkFaults links = linkFaultsDuring(evidence.first(), reports);
-            add(evidence.first(), new Outage(evidence, links, namesAt(reports.getFirst())).explain());
+            add(evidence.first(), reports, new Outage(evidence, links, namesAt(reports.getFirst())).explain());
         }
         group(select(one -> one.entry.has(JOINED) && !isBriefStart(one)), one -> one.ring)
                 .values()
                 .forEach(this::addArrival);
         group(
-                        select(one -> !one.isPrelude() && !one.is(Kind.LINK)),
+                        select(one -> !one.isPrelude() && !one.is(Kind.LINK) && !isPartOfOutage(one, outages)),
                         one -> List.of(one.entry.kind(), one.ring, one.entry.text(TEXT), one.quorumChange()))
                 .values()
                 .forEach(this::addOccurrences);
@@ -117,7 +117,7 @@ public final class Timeline {
         return events.stream().map(Dated::event).toList();
     }
 
-    /** Returns the events that are dated by an entry of the journals. */
+    /** Returns the events that belong to an entry of the first journal. */
     public List<Event> eventsOf(final JournalEntry entry) {
         return events.stream()
                 .filter(dated -> dated.by.entry == entry)
@@ -165,8 +165,7 @@ public final class Timeline {
 
     /** Formats a time in the local zone, to the second. */
     public static String time(final Instant at) {
-        return DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
-                .format(at.atZone(ZoneId.systemDefault()));
+        return DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).format(Clock.localTime(at));
     }
 
     /** Returns the names at the time of an entry. A node id may have been given to another host since. */
@@ -178,6 +177,23 @@ public final class Timeline {
             }
         }
         return then;
+    }
+
+    /**
+     * Returns whether an entry is a stall of which the ring's end tells too. A node that resumes may get one more token, although another
+     * has already given up the ring.
+     */
+    private static boolean isPartOfOutage(final Observation stall, final Map<Object, List<Observation>> outages) {
+        if (!stall.is(Kind.STALL)) {
+            return false;
+        }
+        final List<Observation> ends = outages.getOrDefault(stall.ring, List.of()).stream()
+                .filter(end -> end.is(Kind.FORMED))
+                .toList();
+        final boolean keepsCause = !stall.entry.has(PAUSE)
+                || ends.stream().anyMatch(end -> end.node == stall.node && end.entry.has(PAUSE));
+        return keepsCause
+                && ends.stream().anyMatch(end -> end.orderMs - end.stoppedMs() < stall.orderMs - stall.stoppedMs() / 2);
     }
 
     /** Returns whether this is the ring that a starting node forms alone, shortly before it finds others. */
@@ -243,7 +259,7 @@ public final class Timeline {
                 ? "; service stopped for " + main.downtime()
                 : "";
         events.add(new Dated(
-                main,
+                own(main, reports),
                 main.orderMs,
                 new Event(
                         main.entry.text(RING),
@@ -294,7 +310,7 @@ public final class Timeline {
         if (!sentence.isEmpty() && !OutageEvidence.endsRing(first)) {
             final List<Integer> involved = new ArrayList<>(nodes(reports));
             involved.addAll(Symptoms.lagging(reports));
-            add(first, event(first, involved, sentence, details));
+            add(first, reports, event(first, involved, sentence, details));
         }
     }
 
@@ -344,13 +360,16 @@ public final class Timeline {
             faulty.addAll(faults.faulty());
             faults.firstReport()
                     .ifPresent(first -> addLinkEvent(
-                            first, faults.faulty(), faults.clause(then).orElseThrow() + faults.consequence()));
+                            first,
+                            occasion,
+                            faults.faulty(),
+                            faults.clause(then).orElseThrow() + faults.consequence()));
             final Set<LinkFaults.Path> recovered = recovered(occasion);
             recovered.retainAll(faulty);
             faulty.removeAll(recovered);
             LinkFaults.byLink(recovered)
-                    .forEach(same ->
-                            addLinkEvent(occasion.getLast(), same, LinkFaults.describe(same, "recovered", then)));
+                    .forEach(same -> addLinkEvent(
+                            occasion.getLast(), occasion, same, LinkFaults.describe(same, "recovered", then)));
         }
     }
 
@@ -365,11 +384,17 @@ public final class Timeline {
         return up;
     }
 
-    private void addLinkEvent(final Observation by, final Collection<LinkFaults.Path> paths, final String sentence) {
+    private void addLinkEvent(
+            final Observation by,
+            final List<Observation> occasion,
+            final Collection<LinkFaults.Path> paths,
+            final String sentence) {
         final Instant at = Instant.ofEpochMilli(by.clockMs - by.entry.number(SILENT));
         final Set<Integer> involved = new TreeSet<>(LinkFaults.ends(paths));
         events.add(new Dated(
-                by, LinkFaults.onsetMs(by), new Event(by.entry.text(RING), at, involved, sentence + '.', List.of())));
+                own(by, occasion),
+                LinkFaults.onsetMs(by),
+                new Event(by.entry.text(RING), at, involved, sentence + '.', List.of())));
     }
 
     private static String voteChange(final List<Observation> reports, final String who) {
@@ -382,11 +407,19 @@ public final class Timeline {
                 + (last.serves() || last.entry.denies(WAS) ? "" : "; service stopped for " + last.downtime());
     }
 
-    private void add(final Observation by, final Event event) {
+    /** Returns the first journal's counterpart of an entry, among the reports of one event. Without one, it returns the entry. */
+    private Observation own(final Observation by, final List<Observation> reports) {
+        return reports.stream()
+                .filter(one -> one.node == all.getFirst().node && one.node != by.node)
+                .min(Comparator.comparing(one -> !one.is(by.entry.kind())))
+                .orElse(by);
+    }
+
+    private void add(final Observation by, final List<Observation> reports, final Event event) {
         // The last token may be older than the previous ring's entry.
         final boolean followsRing = by.previous != null && by.previous.is(Kind.FORMED) && by.previous.entry.has(QUORUM);
         events.add(new Dated(
-                by,
+                own(by, reports),
                 Math.max(by.orderMs - by.stoppedMs(), followsRing ? by.previous.orderMs + 1 : Long.MIN_VALUE),
                 event));
     }

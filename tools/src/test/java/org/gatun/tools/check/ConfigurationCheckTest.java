@@ -77,8 +77,13 @@ class ConfigurationCheckTest {
         final Path file = Files.createDirectories(directory.resolve(node)).resolve("corosync.conf");
         return Files.writeString(
                 file,
-                "totem {\nversion: 2\n" + totem.replace('/', '\n') + "\n}\n" + rest
-                        + "quorum {\nprovider: corosync_votequorum\n}\nsystem {\nstate_dir: " + directory + "\n}\n");
+                "totem {\n"
+                        + (totem.matches(".*(secauth|crypto_cipher|crypto_hash):.*")
+                                ? "version: 2\n"
+                                : "secauth: off\n")
+                        + totem.replace('/', '\n') + "\n}\n" + rest
+                        + "quorum {\nprovider: corosync_votequorum\n}\nsystem {\nstate_dir: " + directory
+                        + "\n}\ntotem {\nversion: 2\n}\n");
     }
 
     private List<String> compared(final Path... files) {
@@ -219,7 +224,7 @@ class ConfigurationCheckTest {
         assertTrue(
                 compared(a, write("d", "", nodes(1, 2)))
                         .contains(
-                                "ERROR totem.crypto_cipher: aes256 in a/corosync.conf:3; none in d/corosync.conf: nodes with different values cannot communicate and do not form a ring"));
+                                "ERROR totem.crypto_cipher: aes256 in a/corosync.conf:3; none in d/corosync.conf:2: nodes with different values cannot communicate and do not form a ring"));
         assertTrue(compared(b, directory.resolve("d"))
                 .getFirst()
                 .startsWith("ERROR totem.crypto_cipher: aes256 in b/corosync.conf:3; none in d/"));
@@ -327,7 +332,10 @@ class ConfigurationCheckTest {
     void shouldReportQuorumProblemsWithTheirLines() throws IOException {
         final Path file = write("a", "", "quorum {\ntwo_node: 1\ndevice {\nmodel: net\n}\n}\n" + nodes(1, 2));
         assertEquals(
-                List.of("ERROR quorum.two_node: cannot be combined with a quorum device (a/corosync.conf:6)"),
+                List.of(
+                        "ERROR quorum.device.net.host: is missing (a/corosync.conf): corosync-qdevice does not start",
+                        "ERROR totem.cluster_name: is missing (a/corosync.conf): corosync-qdevice does not start",
+                        "ERROR quorum.two_node: cannot be combined with a quorum device (a/corosync.conf:6)"),
                 compared(file));
     }
 
@@ -456,5 +464,34 @@ class ConfigurationCheckTest {
         Files.createDirectory(log.getParent());
         assertEquals(List.of(), compared(a));
         assertFalse(Files.exists(log));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        host: a;tls: Off;algorithm: lms;port: 65535 | ''
+        host: a;tls: off;algorithm: FFSplit         | ERROR quorum.device.net.algorithm: must be ffsplit or lms, but is "FFSplit"
+        host: a;tls: off;port: 65536                | ERROR quorum.device.net.port: must be a port
+        host: a;tls: off;tie_breaker: first         | ERROR quorum.device.net.tie_breaker:
+        tls: off                                    | ERROR quorum.device.net.host: is missing
+        host: a;tls: off;algoritm: lms              | WARNING quorum.device.net.algoritm: is unknown
+        """)
+    void shouldFindWhatStopsTheQuorumDevice(final String net, final String expected) throws IOException {
+        final String device =
+                "quorum {\ndevice {\nmodel: net\nvotes: 1\nnet {\n" + net.replace(';', '\n') + "\n}\n}\n}\n";
+        final List<String> findings = compared(write("a", "cluster_name: c", nodes(1, 2) + device));
+        assertEquals(expected.isEmpty() ? 0 : 1, findings.size(), findings::toString);
+        assertTrue(findings.stream().allMatch(finding -> finding.startsWith(expected)), findings::toString);
+    }
+
+    @Test
+    void shouldNameARepeatedKeyAndAnInvisibleCharacter() throws IOException {
+        final Path file = write("a", "token: 4000/token: 5000/cluster_name: a\033[2Jb", nodes(1, 2));
+        assertLinesMatch(
+                List.of(
+                        "  warning  totem.token: is set twice: .*:3 has no effect, because .*:4 overrides it",
+                        "  warning  totem.cluster_name: has an invisible character .*:5.: a<U.001B>.2Jb"),
+                ConfigurationCheck.of(List.of(file), Optional.empty(), HOST).files().stream()
+                        .map(CheckFinding::line)
+                        .toList());
     }
 }

@@ -1,5 +1,6 @@
 package org.gatun.tools.check;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,16 +11,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.model.CryptoAlgorithms;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.tools.observe.EngineState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MigrationCheckTest {
     private static final HostResolver HOST =
@@ -74,7 +79,8 @@ class MigrationCheckTest {
                 "active",
                 /* isEnabled= */ true,
                 PacemakerState.parse(pacemaker),
-                ports.length == 0 ? Set.of() : Set.of(ports[0]));
+                ports.length == 0 ? Set.of() : Set.of(ports[0]),
+                Optional.empty());
     }
 
     private EngineState running(final int... members) throws ConfigurationException {
@@ -154,5 +160,64 @@ class MigrationCheckTest {
         assertFound(migration, "ERROR port 5405: is in use by another process");
         assertTrue(
                 MigrationCheck.of(file, Optional.empty(), HOST, host("", 5406)).isReady());
+    }
+
+    private void edit(final String from, final String to) throws IOException {
+        Files.writeString(file, Files.readString(file).replaceAll(from, to));
+    }
+
+    /** Returns the findings beside a C corosync that runs with the file, and has the given default. */
+    private MigrationCheck besideCorosync(final CryptoAlgorithms byDefault) throws ConfigurationException {
+        final EngineState engine =
+                ConfigurationCheckTest.snapshot(ConfigFile.read(file).keys(), 1, 2, 3);
+        return MigrationCheck.of(
+                file,
+                Optional.of(engine),
+                HOST,
+                new MigrationHostState(
+                        "active", /* isEnabled= */ true, Optional.empty(), Set.of(), Optional.of(byDefault)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ''                                             | false | "secauth: off"
+        ''                                             | true  | ''
+        secauth: yes                                   | false | "secauth: off"
+        secauth: on                                    | false | ''
+        crypto_hash: sha1                              | true  | "crypto_cipher: aes256" and "crypto_hash: sha1"
+        crypto_cipher: aes-256-cbc;crypto_hash: sha256 | false | "crypto_cipher: none" and "crypto_hash: sha256"
+        crypto_cipher: aes-256-cbc;crypto_hash: sha256 | true  | ''
+        crypto_cipher: aes-128-cbc;crypto_hash: sha256 | true  | "crypto_cipher: aes256" and "crypto_hash: sha256"
+        """)
+    void shouldPrintTheLinesThatKeepTheEncryption(
+            final String totem, final boolean encryptsByDefault, final String lines)
+            throws IOException, ConfigurationException {
+        edit("crypto_cipher: aes256\\s+crypto_hash: sha256", totem.replace(';', '\n'));
+        final List<String> errors =
+                besideCorosync(encryptsByDefault ? CryptoAlgorithms.STANDARD : CryptoAlgorithms.NONE)
+                        .findings()
+                        .stream()
+                        .filter(finding ->
+                                finding.key().equals("encryption") && finding.level() == CheckFinding.Level.ERROR)
+                        .map(finding -> finding.text().replaceAll(".*, put | in the totem section.*", ""))
+                        .toList();
+        assertEquals(lines.isEmpty() ? List.of() : List.of(lines), errors);
+    }
+
+    @Test
+    void shouldPromiseOnlyWhatThisClusterGains() throws IOException {
+        final Supplier<String> notes = () -> MigrationCheck.of(file, Optional.empty(), HOST, host(""))
+                .findings()
+                .toString();
+        assertTrue(
+                notes.get().contains("excluded in 0.1 s") && notes.get().contains("loses no completed write"), notes);
+        edit("node \\{\\nnodeid: 3[^}]*}", "");
+        assertFalse(notes.get().contains("excluded in 0.1 s"), notes);
+        edit("colour: blue", "cluster_name: two");
+        edit("provider: corosync_votequorum", "$0\ndevice {\nmodel: net\nvotes: 1\nnet {\nhost: a\ntls: off\n}\n}");
+        assertFalse(
+                notes.get().matches(".*(excluded in 0.1 s|loses no completed write|do not wait for the token).*"),
+                notes);
+        assertTrue(notes.get().contains("with a quorum device, messages wait for the token"), notes);
     }
 }

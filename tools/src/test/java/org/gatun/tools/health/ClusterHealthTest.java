@@ -22,6 +22,7 @@ import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.config.parser.TextFiles;
+import org.gatun.engine.service.HealthReport;
 import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.CsError;
@@ -522,5 +523,34 @@ class ClusterHealthTest {
         return new TreeSet<>(texts.flatMap(text -> id.matcher(text).results())
                 .map(found -> found.group(1))
                 .toList());
+    }
+
+    @Test
+    void shouldNameTheAddressesAndTheInterfaceOfADeadLink() {
+        state.settings().put("runtime.members.1.ip", CmapValue.ofString("r(0) ip(10.0.0.1) r(1) ip(127.0.0.1) "));
+        state.settings().put("nodelist.node.2.ring1_addr", CmapValue.ofString("10.0.1.2"));
+        set("knet.node2.link1.connected", 0);
+        assertProblems(
+                1,
+                "WARNING: link 1 is DOWN between n1 (1) and n2 (2). Addresses: n1 (1) has 127.0.0.1 on lo, n2 (2) has 10.0.1.2");
+        assertEquals(List.of("Link 1 to node 2 is down, from 127.0.0.1 on lo to 10.0.1.2."), state.linkFindings(2));
+    }
+
+    @Test
+    void shouldWarnOfAMemberThatHasDroppedAClient() {
+        state.statistics()
+                .put(MemberReport.HEALTH.key(2), CmapValue.ofString(HealthReport.SLOW_CLIENT + "=pmxcfs+with+pid+7"));
+        assertEquals(List.of("client-dropped"), ids());
+        assertTrue(screen().startsWith("WARNING: n2 (2) has just dropped the client pmxcfs with pid 7,"), this::screen);
+    }
+
+    @Test
+    void shouldTakeTheCauseOfAChangeFromTheJournalsOfAllMembers() {
+        final String start =
+                "formed; at 1000; ring 1.8; members 1 2; joined 1 2; quorum yes | stall; at 12000; ring 1.8; stopped 2000";
+        state.statistics().put(MemberReport.JOURNAL.key(1), CmapValue.ofString(start));
+        state.statistics().put(MemberReport.JOURNAL.key(2), CmapValue.ofString(start + "; pause 1900"));
+        final String text = RecentChanges.recorded(state).getLast().text();
+        assertTrue(text.startsWith("n2 paused for 1.9 s;"), text);
     }
 }

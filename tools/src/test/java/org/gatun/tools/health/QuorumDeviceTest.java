@@ -73,6 +73,8 @@ class QuorumDeviceTest {
         RA  |                       | qdevice-not-voting                     | whether the arbiter judge:5403
         R   | ''                    | qdevice-not-voting                     | systemctl restart corosync-qdevice
         ''  |                       | qdevice-unregistered                   | systemctl start corosync-qdevice
+        RAV | QNetd host: a:1;State: Connected;Heuristics result: Pass (regular: Fail) | '' | connected
+        RAV | QNetd host: a:1;State: Connected;Heuristics result: Fail (regular: Fail) | heuristics-failed | fail on node 1
         RAV | QNetd host: old:5403;State: Connected | ''                     | arbiter old:5403, connected
         """)
     void shouldAssessEveryStateOfTheDaemon(

@@ -40,7 +40,9 @@ class ProtectionTest {
     private void set(final String assignments) {
         for (final String assignment : assignments.split(" ", -1)) {
             final String[] pair = assignment.split("=", -1);
-            if (pair[0].contains(".")) {
+            if (pair[0].endsWith("fingerprint")) {
+                state.statistics().put("stats." + pair[0], CmapValue.ofString(pair[1]));
+            } else if (pair[0].contains(".")) {
                 state.statistics().put("stats." + pair[0], CmapValue.ofU64(Long.parseLong(pair[1])));
             } else {
                 state.settings().put("totem." + pair[0], CmapValue.ofString(pair[1]));
@@ -54,7 +56,8 @@ class ProtectionTest {
         "NONE, transport=udpu knet.node2.link0.enabled=0",
         "NONE, secauth=on crypto_cipher=none crypto_hash=none",
         "NONE, secauth=off knet.handle.tx_crypt_packets=5",
-        "NONE, engine.key_fingerprint=0 knet.handle.tx_crypt_packets=5",
+        "NONE, engine.key_fingerprint= knet.handle.tx_crypt_packets=5",
+        "SHARED_KEY, engine.key_fingerprint=1a2b",
         "HASH_ONLY, crypto_hash=sha1 knet.handle.tx_crypt_packets=5",
         "HASH_ONLY, secauth=on crypto_cipher=none",
         "SHARED_KEY, secauth=on engine.node2.session=0",

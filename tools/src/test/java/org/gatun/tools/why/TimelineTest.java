@@ -375,4 +375,14 @@ final class TimelineTest {
                 List.of("Cannot read the journal " + file + ": it is truncated, damaged or has an unknown format."),
                 MemberJournals.read(directory, /* isStopped= */ true).problems());
     }
+
+    /** The paused node gets a token that waited for it, but the others have given up the ring by then. */
+    @Test
+    void shouldTellAPauseOnceIfItEndsInANewRing() {
+        final String formed = "formed; at 15100; ring 1.c; before 1.8; members 1 2 3; token 5000" + KEPT;
+        record(1, formed + "; stopped 5100");
+        record(2, "stall; at 15000; ring 1.8; stopped 5000; pause 4500", formed + "; stopped 100; pause 4500");
+        assertEvents(
+                "10 beta paused for 4.5 s, the token was lost and the same nodes formed a new ring; alpha, beta and gamma kept quorum; service stopped for 5.1 s.");
+    }
 }
