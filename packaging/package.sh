@@ -123,6 +123,7 @@ build_deb() {
   cp -R "$here/debian/root/." "$root"
   cp -R "$here/sysconfig" "$root/etc/default"
   cp -R "$here/debian/scripts" "$root/DEBIAN"
+  sed -i -e "/inserts check-encryption.sh/ { r $here/check-encryption.sh" -e 'd }' "$root/DEBIAN/preinst"
   printf 'gatun (%s) unstable; urgency=medium\n\n  * Built from source. See docs/CHANGELOG.md for changes.\n\n -- %s  %s\n' \
     "$package_version" "$maintainer" "$(date -R -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$root/usr/share/doc/gatun/changelog.gz"
   sed -e "s/@VERSION@/$package_version/; s/@ARCHITECTURE@/$debian_architecture/; s/@COROSYNC@/$corosync/g" \
@@ -148,7 +149,7 @@ build_rpm() {
   cp -R "$here/licenses" "$root/usr/share/doc/gatun"
   normalize "$root"
   rpmbuild -bb --target "$machine-linux" -D "_topdir $work/rpmbuild" -D "_rpmdir $work" -D "_build_name_fmt $file" \
-    -D "_binary_payload $rpm_compression" -D "gatun_root $root" -D "gatun_version $package_version" -D "corosync_version $corosync" \
+    -D "_binary_payload $rpm_compression" -D "gatun_sources $here" -D "gatun_root $root" -D "gatun_version $package_version" -D "corosync_version $corosync" \
     -D "packager $maintainer" -D "gatun_date $(date -d "@$SOURCE_DATE_EPOCH" '+%a %b %d %Y')" \
     ${GATUN_URL:+-D "gatun_url $GATUN_URL"} "$here/rpm/gatun.spec" >"$work/log" 2>&1 ||
     fail "rpmbuild failed: $(cat "$work/log")"
@@ -199,7 +200,7 @@ add_blob() {
 # The image has no base image. It takes the programs that Gatun runs, OpenSSL and their libraries from this host.
 build_oci() {
   local root=$work/oci layout=$work/layout file=$directory/gatun-$version-oci-$machine.tar user=10001
-  local programs=(/bin/{sh,bash,readlink,sleep,stty,uname} /usr/bin/{cksum,dirname,nproc} "/usr/lib/$machine-linux-gnu/libcrypto.so.3")
+  local programs=(/bin/{sh,bash,cat,readlink,sleep,stty,uname} /usr/bin/{cksum,dirname,nproc,stat,tail} "/usr/lib/$machine-linux-gnu/libcrypto.so.3")
   local source=${GATUN_URL:+", \"org.opencontainers.image.source\": \"$GATUN_URL\""} libraries layer config manifest
   [ "$machine" = "$(uname -m)" ] || fail "the OCI image for $machine must be built on $machine"
   mkdir -p "$root"/{usr/{bin,sbin,lib,lib64,share/doc},etc/corosync,var/lib/dpkg/status.d,tmp} "$layout/blobs/sha256"

@@ -16,7 +16,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - id: list
         run: echo "names=$(bin/verify --stages | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
 
@@ -34,11 +34,11 @@ jobs:
       options: --privileged --init --shm-size=4g
     steps:
       - run: apt-get -qq update && apt-get -qq -y --no-install-recommends install ca-certificates git maven
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The upgrade test builds the frozen commit.
       - run: git config --global --add safe.directory "$PWD"
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25

@@ -31,9 +31,9 @@ jobs:
       - run: >-
           apt-get -qq update && apt-get -qq -y --no-install-recommends install
           asciidoctor binutils ca-certificates git gpg gpg-agent libssl3 maven rpm xz-utils
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$PWD"
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
@@ -47,7 +47,7 @@ jobs:
           printenv RELEASE_GPG_KEY | gpg --batch --import
           key=$(gpg --list-secret-keys --with-colons | awk -F: '$1 == "fpr" { print $10; exit }')
           bin/release --url="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --name="$RELEASE_NAME" --email="$RELEASE_EMAIL" --key="$key"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.machine }}
           path: |
@@ -67,7 +67,7 @@ jobs:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
       - name: Attach the packages
         run: |
           mkdir assets

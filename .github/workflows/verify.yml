@@ -18,8 +18,8 @@ jobs:
     timeout-minutes: 15
     continue-on-error: ${{ endsWith(matrix.runner, '-arm') }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
@@ -33,9 +33,9 @@ jobs:
       image: debian:12
       options: --privileged --init --shm-size=4g
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: apt-get -qq update && apt-get -qq -y --no-install-recommends install maven
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25

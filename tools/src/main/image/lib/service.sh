@@ -171,6 +171,30 @@ may_stop() {
   return 1
 }
 
+# Succeeds unless this installation would encrypt otherwise than the running engine, and logs the remedy.
+keeps_encryption() {
+  local finding
+  finding=$("$home/bin/gatun" adopt "$(configuration_file)" 2>/dev/null | sed -n 's/^  error  *encryption: //p')
+  [ -z "$finding" ] || { warn "cannot replace the engine: $finding"; return 1; }
+}
+
+setting() { sed -n "s/^\s*$1\s*:\s*\([[:alnum:]-]*\).*/\1/p" "$(configuration_file)" 2>/dev/null | tail -n 1; }
+
+# Prints the line that the file needs for C corosync to encrypt as Gatun does, if any. CryptoAlgorithms has the same rules.
+line_for_corosync() {
+  local cipher stated
+  cipher=$(setting crypto_cipher) stated=$(setting secauth)$cipher
+  if [[ $cipher = *-cbc ]]; then
+    echo "crypto_cipher: aes${cipher//[^0-9]/}"
+  elif [ -n "$stated" ] || [[ $(setting transport) = udp* ]] || [ ! -e "$(configuration_file)" ]; then
+    return
+  elif [ -n "$(setting crypto_hash)" ]; then
+    ! corosync -v | grep -q enforce_encryption || echo 'crypto_cipher: none'
+  elif ! corosync -v | grep -q enforce_encryption && ! query corosync-cmapctl -m stats -g stats.engine.key_fingerprint | grep -q '= $'; then
+    echo 'secauth: on'
+  fi
+}
+
 # Adds the running units that systemd stops together with the given one to $dependents.
 find_dependents() {
   local other
@@ -267,9 +291,9 @@ restart_other_services() { ! has_systemd || systemctl try-restart gatun-metrics.
 
 # Replaces an engine that runs on replaced files, and the services of the same installation.
 restart_outdated() {
-  may_stop || return
+  keeps_encryption && may_stop || return
   restart_other_services
-  restart_with "$home" "$(has_c_corosync || echo "$home")"
+  restart_with "$home" "$({ has_c_corosync && [ -z "$(line_for_corosync)" ]; } || echo "$home")"
 }
 
 # Selects an engine for a unit that is not running, and leaves it stopped.
@@ -313,19 +337,21 @@ switch_to_gatun() {
   ! is_running $unit || force=yes may_stop || return
   file=$(configuration_file)
   if [ -e "$file" ] || is_running $unit; then
-    "$home/bin/gatun" adopt "$file" || [ -n "$force" ] || die "the migration check failed; nothing was changed"
+    "$home/bin/gatun" adopt "$file" || { [ -n "$force" ] && keeps_encryption; } || die "the migration check failed; nothing was changed"
   fi
   if is_running $unit; then restart_with "$home" "$previous"; else select_for_next_start "$home"; fi
 }
 
 switch_back() {
-  local file fallback=
+  local file line fallback=
   has_c_corosync || die "C corosync is not installed: install the package corosync first"
   [ -e $drop_in ] || { log "$unit is not switched to Gatun"; return; }
   if requires_session_keys; then
     warn "the other nodes would refuse C corosync: remove \"session_keys: required\" on all nodes and restart them one at a time"
     [ -n "$force" ] || ! is_running $unit || return
   fi
+  line=$(line_for_corosync)
+  [ -z "$line" ] || die "C corosync would encrypt differently: put \"$line\" in the totem section of $(configuration_file) first"
   if is_running $unit; then
     if [ -z "$force" ]; then
       file=$(configuration_file) fallback=$(selected_engine)

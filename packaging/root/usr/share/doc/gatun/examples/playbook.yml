@@ -39,6 +39,8 @@
     - name: Install the RPM package
       ansible.builtin.dnf:
         name: "{{ package_copy }}"
+        # A release signs its list of checksums, not the RPM.
+        disable_gpg_check: true
       when: package.endswith('.rpm')
 
     - name: Switch from C corosync, or restart an engine that runs on replaced files

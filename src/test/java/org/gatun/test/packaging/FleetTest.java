@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 class FleetTest {
     private static final String CONFIGURE = """
         {
-          printf 'totem {\\nversion: 2\\ncluster_name: fleet\\n}\\nquorum {\\nprovider: corosync_votequorum\\n}\\nnodelist {\\n'
+          printf 'totem {\\nversion: 2\\ncluster_name: fleet\\nsecauth: off\\n}\\nquorum {\\nprovider: corosync_votequorum\\n}\\nnodelist {\\n'
           printf 'node {\\nnodeid: %s\\nname: %s\\nring0_addr: 192.0.2.%s\\n}\\n' 1 alpha 1 2 beta 2 3 gamma 3
           printf '}\\nlogging {\\nto_logfile: yes\\nlogfile: /var/log/corosync/fleet.log\\n}\\n'
         } >/etc/corosync/corosync.conf

@@ -113,7 +113,7 @@ class ImageTest {
         assertTrue(cached.contains(" org.bouncycastle.math.ec.rfc7748.X25519Field app_loader"));
     }
 
-    /** The JVM does not check the jars of its cache. A replaced jar may even keep its modification time. */
+    /** The JVM checks at most the sizes and times of the jars of its cache. A replaced jar may even keep its modification time. */
     @ParameterizedTest
     @CsvSource({"sbin/gatund, -v, engine.runtime.daemon.Gatund", "bin/gatun, version, tools.Main"})
     void shouldUseTheCacheOnlyForUnchangedJars(final String command, final String argument, final String mainClass) {
@@ -124,7 +124,13 @@ class ImageTest {
         };
 
         CommandRunner.run("sh", "-ec", COPY, IMAGE.toString(), copy.toString()).orThrow();
-        assertTrue(CommandRunner.run(run).orThrow().output().contains(loaded + "shared objects file"));
+        final String ofCopy = CommandRunner.run(run).orThrow().output();
+        final boolean checksTimes = Runtime.version().compareToIgnoreOptional(Runtime.Version.parse("25.0.4")) >= 0;
+        assertTrue(ofCopy.contains(loaded + (checksTimes ? "file:" : "shared objects file")));
+        assertEquals(
+                checksTimes && command.endsWith("gatund"),
+                ofCopy.contains("the jars do not match"),
+                "the launcher agrees with the JVM");
 
         CommandRunner.run("sh", "-ec", REPLACE_JAR, copy.toString(), System.getProperty("java.home"))
                 .orThrow();

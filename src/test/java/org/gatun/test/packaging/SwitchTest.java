@@ -154,8 +154,10 @@ class SwitchTest {
 
     @Test
     void shouldReturnToCorosyncIfGatunFails() {
-        final String breakJvm = "echo GATUN_JAVA_OPTIONS=-XX:+NoSuchOption >/etc/default/gatun";
-        run(breakJvm);
+        run("echo GATUN_JAVA_OPTIONS=-XX:+NoSuchOption >/etc/default/gatun");
+        assertRefused("gatun switch", "/etc/default/gatun:1: the JVM does not start");
+        final String breakStart = "echo 'COROSYNC_OPTIONS=-l /nonexistent/pid' >/etc/default/gatun";
+        run(breakStart);
         assertFails("gatun switch", "failed to start");
         assertRuns(C);
 
@@ -164,7 +166,7 @@ class SwitchTest {
         assertFails("gatun switch", "formed no ring with node 2");
         assertRuns(C);
 
-        run("rm /etc/default/gatun; gatun switch; " + breakJvm);
+        run("rm /etc/default/gatun; gatun switch; " + breakStart);
         assertFails(INSTALL, "rolling back");
         assertRuns(C);
 
@@ -244,5 +246,37 @@ class SwitchTest {
         run("gatun switch --force");
         assertRuns(GATUN);
         assertRefused("gatun switch --back", "they need 2 votes and have 1");
+    }
+
+    @Test
+    void shouldLeaveTheEngineAloneIfThePolicyForbidsARestart() {
+        run("gatun switch; printf '#!/bin/sh\\nexit 101\\n' | install /dev/stdin /usr/sbin/policy-rc.d");
+        final String pid = pid();
+        assertTrue(run(INSTALL + " 2>&1").contains("policy-rc.d forbids a restart"));
+        assertRefused("dpkg --remove gatun", "which policy-rc.d forbids");
+        assertEquals(pid, pid());
+        run("gatun switch");
+        assertNotEquals(pid, pid());
+        assertRuns(GATUN);
+    }
+
+    @Test
+    void shouldNeverChangeTheEncryptionOfARunningNode() {
+        final String file = " /etc/corosync/corosync.conf";
+        run("gatun switch; sed -i /crypto_/d" + file);
+        assertRefused("gatun switch --back --force", "put \"secauth: on\" in the totem section");
+        run("sed -i '/version: 2/a secauth: on'" + file + "; gatun switch --back");
+        assertRuns(C);
+
+        DocExampleHosts.WITH_PACKAGE.forEach(
+                host -> hosts.run(host, "sed -i '/crypto_\\|secauth/d'" + file + "; systemctl restart corosync"));
+        hosts.await("alpha", BOTH_JOINED);
+        run("systemctl start indirect; rm /run/sizes");
+        assertRefused("gatun switch --force", "put \"secauth: off\" in the totem section");
+        run("sed -i '/version: 2/a secauth: off'" + file + "; gatun switch");
+        assertRuns(GATUN);
+
+        run("sed -i /secauth/d" + file);
+        assertRefused(INSTALL, "put \"secauth: off\" in the totem section");
     }
 }
