@@ -51,6 +51,21 @@ class AdministratorPagesTest {
                     .forEach(hosts::follow);
             final String votes = hosts.run("beta", "corosync-quorumtool");
             assertTrue(votes.contains("Expected votes:   2"), votes);
+            hosts.run("beta", "corosync-cfgtool -n | grep 'LINK: 1 .*203.0.113.1) enabled connected'");
+        }
+    }
+
+    @Test
+    void shouldAddAQuorumDevice() {
+        TestPrerequisite.require(TestPrerequisite.C_QDEVICE);
+        try (DocExampleHosts hosts = new DocExampleHosts("pages-device", "")) {
+            hosts.configureCluster();
+            DocExampleHosts.WITH_PACKAGE.forEach(
+                    host -> hosts.run(host, "dpkg --install /mnt/gatun/*.deb; gatun switch; systemctl start corosync"));
+            hosts.await("alpha", "gatun status");
+            DocStep.of("OPERATE.md").stream().filter(step -> step.has("device")).forEach(hosts::follow);
+            hosts.run("alpha", "systemctl stop corosync");
+            hosts.await("beta", "corosync-quorumtool | tr -d ' \\n' | grep 'Nodes:1.*Quorate:Yes.*Totalvotes:2'");
         }
     }
 

@@ -89,6 +89,9 @@ final class DocExampleHosts implements AutoCloseable {
             network.host(index)
                     .run("ip", "address", "add", "192.0.2." + index + "/24", "dev", "eth0")
                     .orThrow();
+            network.host(index)
+                    .run("sh", "-ec", "ip link add eth1 link eth0 up type macvlan")
+                    .orThrow();
             systems.put(host, new BootedSystem(root, "basic.target", network.host(index), host));
         });
         systems.values().forEach(system -> system.awaitActive("basic.target"));
@@ -108,7 +111,7 @@ final class DocExampleHosts implements AutoCloseable {
     /** Executes all steps of a documentation page in order. */
     void follow(final String page) {
         DocStep.of(page).stream()
-                .filter(step -> !step.has("move") && !step.has("store") && !step.has("guest"))
+                .filter(step -> !step.has("move") && !step.has("store") && !step.has("guest") && !step.has("device"))
                 .forEach(this::follow);
     }
 

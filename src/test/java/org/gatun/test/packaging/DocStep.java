@@ -20,6 +20,7 @@ import org.gatun.test.hosts.CheckoutPaths;
  * <li>{@code sh move}: run on each node of {@link AddressChangePageTest}, not on the example hosts.
  * <li>{@code sh store}: run by {@link StoreServiceTest}, in which all three nodes have the package.
  * <li>{@code sh guest}: run by {@code TunedProfileTest} in a QEMU guest, because the commands change kernel settings.
+ * <li>{@code sh device}: run on a cluster of two nodes, with gamma as its arbiter.
  * <li>{@code sh checkout}: run in a checkout of Gatun.
  * <li>{@code text /FILE}, or another language: the file's new content; for {@code corosync.conf}, only the changed
  * sections.
