@@ -60,7 +60,8 @@ class ApiCoverageTest {
             CpgCalls.class,
             QuorumCalls.class,
             SamCalls.class,
-            VoteQuorumCalls.class);
+            VoteQuorumCalls.class,
+            ExtraInfoTest.Device.class);
     /**
      * C functions without a Java equivalent. A Java listener holds its own context, libcpg always reports the same
      * flow control state, and a Java client avoids a copy with {@link Cpg#tryClaim}.
