@@ -123,7 +123,7 @@ build_deb() {
   cp -R "$here/debian/root/." "$root"
   cp -R "$here/sysconfig" "$root/etc/default"
   cp -R "$here/debian/scripts" "$root/DEBIAN"
-  sed -i -e "/inserts check-encryption.sh/ { r $here/check-encryption.sh" -e 'd }' "$root/DEBIAN/preinst"
+  sed -i -e "/inserts totem-setting.sh/ { r $root/usr/lib/gatun/lib/totem-setting.sh" -e "r $here/check-encryption.sh" -e 'd }' "$root/DEBIAN/preinst"
   printf 'gatun (%s) unstable; urgency=medium\n\n  * Built from source. See docs/CHANGELOG.md for changes.\n\n -- %s  %s\n' \
     "$package_version" "$maintainer" "$(date -R -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$root/usr/share/doc/gatun/changelog.gz"
   sed -e "s/@VERSION@/$package_version/; s/@ARCHITECTURE@/$debian_architecture/; s/@COROSYNC@/$corosync/g" \

@@ -35,6 +35,7 @@ package also provides its commands and services.
 cp -al %{gatun_root}/. %{buildroot}
 
 %pre
+%include %{gatun_root}/usr/lib/gatun/lib/totem-setting.sh
 %include %{gatun_sources}/check-encryption.sh
 [ "$1" = 1 ] || %{hook} before-upgrade
 

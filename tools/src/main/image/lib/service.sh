@@ -178,7 +178,8 @@ keeps_encryption() {
   [ -z "$finding" ] || { warn "cannot replace the engine: $finding"; return 1; }
 }
 
-setting() { sed -n "s/^\s*$1\s*:\s*\([[:alnum:]-]*\).*/\1/p" "$(configuration_file)" 2>/dev/null | tail -n 1; }
+. "$home/lib/totem-setting.sh"
+setting() { totem_setting "$(configuration_file)" "$1"; }
 
 # Prints the line that the file needs for C corosync to encrypt as Gatun does, if any. CryptoAlgorithms has the same rules.
 line_for_corosync() {

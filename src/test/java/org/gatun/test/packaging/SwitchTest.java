@@ -263,7 +263,8 @@ class SwitchTest {
     @Test
     void shouldNeverChangeTheEncryptionOfARunningNode() {
         final String file = " /etc/corosync/corosync.conf";
-        run("gatun switch; sed -i /crypto_/d" + file);
+        // A line in another section has no effect.
+        run("gatun switch; sed -i -e /crypto_/d -e '/provider/a secauth: on'" + file);
         assertRefused("gatun switch --back --force", "put \"secauth: on\" in the totem section");
         run("sed -i '/version: 2/a secauth: on'" + file + "; gatun switch --back");
         assertRuns(C);
@@ -276,7 +277,7 @@ class SwitchTest {
         run("sed -i '/version: 2/a secauth: off'" + file + "; gatun switch");
         assertRuns(GATUN);
 
-        run("sed -i /secauth/d" + file);
+        run("sed -i -e /secauth/d -e '/provider/a secauth: off'" + file);
         assertRefused(INSTALL, "put \"secauth: off\" in the totem section");
     }
 }
