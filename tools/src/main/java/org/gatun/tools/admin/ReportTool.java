@@ -39,6 +39,7 @@ import picocli.CommandLine.Command;
             "It needs neither quorum nor an engine, and works with C corosync too. It contains no key, but names and addresses."
         })
 public final class ReportTool extends AdminTool {
+    private static final String CONFIGURATION = "corosync.conf";
     private static final int TIMEOUT_S = 20;
     private static final String LOG_LINES = "20000";
 
@@ -67,10 +68,13 @@ public final class ReportTool extends AdminTool {
             plan();
             final Map<String, String> parts = new LinkedHashMap<>();
             commands.forEach((name, command) -> parts.put(name, outputOf(command)));
-            final KeyRedactor redactor = new KeyRedactor(parts.get("corosync.conf"));
+            final KeyRedactor redactor = new KeyRedactor(parts.get(CONFIGURATION));
             for (final Map.Entry<String, String> part : parts.entrySet()) {
                 zip.putNextEntry(new ZipEntry(part.getKey()));
-                zip.write(redactor.redact(part.getValue()).getBytes(StandardCharsets.ISO_8859_1));
+                final String text = part.getKey().equals(CONFIGURATION)
+                        ? redactor.configuration()
+                        : redactor.redact(part.getValue());
+                zip.write(text.getBytes(StandardCharsets.ISO_8859_1));
             }
         } catch (final IOException e) {
             throw new ToolFailure(name() + ": cannot write " + archive + ": " + ToolFailure.reason(e));
@@ -100,7 +104,7 @@ public final class ReportTool extends AdminTool {
                 "-c",
                 "\"$0\" version; uname -a; cat /etc/os-release; PATH=$PATH:/usr/sbin corosync -v",
                 gatun);
-        add("corosync.conf", "cat", file);
+        add(CONFIGURATION, "cat", file);
         add(
                 "environment.txt",
                 "sh",
@@ -119,7 +123,14 @@ public final class ReportTool extends AdminTool {
                 "-u",
                 "corosync-qdevice");
         if (keys.getString("logging.logfile") != null) {
-            add("corosync.log", "tail", "-n", LOG_LINES, "--", keys.getString("logging.logfile"));
+            // The log may just have been rotated.
+            add(
+                    "corosync.log",
+                    "sh",
+                    "-c",
+                    "{ cat -- \"$0.1\" 2>/dev/null; cat -- \"$0\"; } | tail -n $1",
+                    keys.getString("logging.logfile"),
+                    LOG_LINES);
         }
         // Before the next dump, because this one may be that of a crash.
         add(

@@ -21,12 +21,18 @@ final class KeyRedactorTest {
                 "key %s",
                 "totem { key: %s }",
                 "key:\n  %s",
+                "key: s3cret\ns3cret=\n%s",
+                "# previous key: s3cret and other words\n#%s\n# s3cret",
+                "keyfile: %s",
+                "%s",
                 "\u00c2\u00a0key: %s"
             })
     void shouldRemoveAKeyHoweverItIsWritten(final String line) {
         final String configuration = "totem {\n" + line.formatted(KEY) + "\n}\n";
-        final String redacted = new KeyRedactor(configuration)
-                .redact(configuration + "totem.key (str) = " + KEY + "\nbut is \"" + KEY + "\"\n");
+        final KeyRedactor redactor = new KeyRedactor(configuration);
+        // Nothing quotes a comment.
+        final String quote = line.startsWith("#") ? "" : "but is \"" + KEY + "\"\n";
+        final String redacted = redactor.configuration() + redactor.redact("totem.key (str) = " + KEY + "\n" + quote);
         assertFalse(redacted.contains("s3cret"), redacted);
     }
 
@@ -36,13 +42,14 @@ final class KeyRedactorTest {
                 "debug totem.key (str) = (removed)\n", new KeyRedactor("").redact("debug totem.key (str) = s3cret\n"));
         final String wide =
                 new String(("key: " + KEY).getBytes(StandardCharsets.UTF_16LE), StandardCharsets.ISO_8859_1);
-        assertEquals("key: (removed)", new KeyRedactor(wide).redact(wide));
+        assertEquals("key: (removed)", new KeyRedactor(wide).configuration());
     }
 
     @Test
     void shouldKeepEverythingElse() {
-        final String configuration = "# " + "A long comment. ".repeat(10)
-                + "\ntotem {\n  keyfile: /etc/corosync/authkey\n  token: 3000\n}\n";
-        assertEquals(configuration, new KeyRedactor(configuration).redact(configuration));
+        final String configuration = "totem {\r\n  keyfile: /etc/corosync/keys/of/this/cluster\n\n  token: 3000\n}\n";
+        final KeyRedactor redactor = new KeyRedactor("# A comment\n" + configuration);
+        assertEquals("#(removed)\n" + configuration, redactor.configuration());
+        assertEquals("warning  totem.key: has changed", redactor.redact("warning  totem.key: has changed"));
     }
 }
