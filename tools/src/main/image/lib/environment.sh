@@ -36,13 +36,18 @@ check_setting() {
   name=${1%%=*}
   name=${name%"${name##*[! ]}"}
   case $name in
-    GATUN_JAVA_OPTIONS) try_java_options "${1#*=}" "$2" ;;
+    GATUN_JAVA_OPTIONS) last_options=${1#*=} last_place=$2 ;;
     "$1" | *[!A-Za-z0-9_]*) echo "$2: the line has no effect: systemd reads only NAME=VALUE, without export or a byte order mark" ;;
     GATUN_* | JAVA_* | JDK_*) echo "$2: $name has no effect: the engine reads GATUN_JAVA_OPTIONS" ;;
   esac
 }
 
-check_environment_files() { each_setting check_setting; }
+# Only the last assignment applies.
+check_environment_files() {
+  last_place=
+  each_setting check_setting
+  [ -z "$last_place" ] || try_java_options "$last_options" "$last_place"
+}
 
 note_origin() { case $1 in GATUN_JAVA_OPTIONS*) origin=$2 ;; esac; }
 

@@ -70,7 +70,7 @@ class HostConventionsTest {
             gatund -t -c $file || echo status $?
             $image/bin/gatun check $file | grep -c 'error.*/etc/default/gatun:2: '
             GATUN_JAVA_OPTIONS=-XX:+NoSuchOption gatund -f -c $file 2>/dev/null | cut -c1-44
-            printf 'export GATUN_JAVA_OPTIONS=-Xmx64m\\r\\nGATUN_JAVA_OPTIONS="-Xmx64m\\r\\n  -Xss1m"\\r\\n' >/etc/default/gatun
+            printf 'export GATUN_JAVA_OPTIONS=-Xmx64m\\r\\nGATUN_JAVA_OPTIONS=-Xoverridden\\nGATUN_JAVA_OPTIONS="-Xmx64m\\r\\n  -Xss1m"\\r\\n' >/etc/default/gatun
             gatund -t -c $file 2>&1 | cut -c1-44; echo status ${PIPESTATUS[0]}
             """);
     }

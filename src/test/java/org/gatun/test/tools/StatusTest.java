@@ -65,7 +65,8 @@ class StatusTest {
             both.forEach(engine -> await(
                     List.of(engine),
                     1,
-                    "WARNING: link 1 is DOWN between node%1$d (%1$d) and node3 (3)\n".formatted(engine.nodeId())));
+                    "WARNING: link 1 is DOWN between node%1$d (%1$d) and node3 (3). Addresses: node%1$d (%1$d) has fd77::%1$d on eth0, node3 (3) has fd77::3\n"
+                            .formatted(engine.nodeId())));
             cluster.engine(3).stop();
             await(both, 1, "WARNING: the ring is missing node3 (3)\n");
             final String report = status(cluster.engine(1)).output();
@@ -136,7 +137,8 @@ class StatusTest {
                 MetricsServerFixture exporter = new MetricsServerFixture(cluster.engine(1))) {
             cluster.record(3, "orders");
             cluster.network().setFaults(3, 2, faults -> faults.withCut(true).withOnly(LinkFaults.IPV6));
-            final String problem = "link 1 is DOWN between node2 (2) and node3 (3)";
+            final String problem =
+                    "link 1 is DOWN between node2 (2) and node3 (3). Addresses: node2 (2) has fd77::2, node3 (3) has fd77::3";
             awaitReport(
                     cluster.engine(1),
                     "WARNING: " + Pattern.quote(problem) + "\n.*; links of 1 node UNKNOWN\n.*"

@@ -45,9 +45,11 @@ public record MisspelledKey(String key, String location, String suggestion) {
     }
 
     private static Optional<String> misplaced(final String path, final List<String> known) {
-        final String name = '.' + path.substring(path.lastIndexOf('.') + 1);
+        final String section = path.substring(0, path.lastIndexOf('.') + 1);
+        final String name = path.substring(section.length());
         return known.stream()
-                .filter(key -> key.endsWith(name) && CLOSED_PATH.matcher(path).matches())
+                .filter(key -> key.endsWith('.' + name) || (key.startsWith(section) && key.endsWith('_' + name)))
+                .filter(_ -> CLOSED_PATH.matcher(path).matches())
                 .min(Comparator.comparingInt(key -> editDistance(path, key)));
     }
 

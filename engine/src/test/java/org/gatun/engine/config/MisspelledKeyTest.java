@@ -25,6 +25,7 @@ final class MisspelledKeyTest {
         "totem.tokne, totem.token",
         "totem.interface.token, totem.token",
         "token, totem.token",
+        "nodelist.node.votes, nodelist.node.quorum_votes",
         "totem.two_node, quorum.two_node",
         "totem.quorum.provider, quorum.provider",
         "totem.knet_link_priority, totem.interface.knet_link_priority",

@@ -150,14 +150,20 @@ public final class NodeTable {
                 .filter(entry -> entry.link().state() == LinkReport.State.DEGRADED)
                 .sorted(Comparator.comparingLong(entry -> -entry.link().lossPercent()))
                 .limit(MAX_DEGRADED_LISTED)
-                .map(entry -> "Link %s from node %s to node %s is DEGRADED: %s ms, %s loss"
+                .map(entry -> "Link %s from node %s to node %s is DEGRADED: %s"
                         .formatted(
                                 entry.link().number(),
                                 id(entry.from()),
                                 id(entry.link().nodeId()),
-                                millis(entry.link().rttUs()),
-                                percent(entry.link().lossPercent())))
+                                symptom(entry.link())))
                 .forEach(text -> rows.add(new ScreenRow(TerminalText.fit(text, width), ScreenRow.Style.BAD)));
+    }
+
+    /** A degraded link is up. If it lost every ping, it was measured in an outage, or with packets that are too long for it. */
+    private static String symptom(final LinkReport link) {
+        return link.lossPercent() == 100
+                ? "up now, but failed its last test"
+                : millis(link.rttUs()) + " ms, " + percent(link.lossPercent()) + " loss";
     }
 
     /** A missing node has its own row highlighted, and not also those of all members. */

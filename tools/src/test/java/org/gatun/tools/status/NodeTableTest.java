@@ -19,6 +19,17 @@ import org.junit.jupiter.api.Test;
 class NodeTableTest {
     /** Renders a ring in which node 3 sends no report, and node 2 has one link down and one degraded. */
     private static List<String> table(final int count, final String name, final int width) {
+        return table(count, name, width, "300000:41");
+    }
+
+    @Test
+    void shouldGiveNoFiguresOfALinkThatWasMeasuredInAnOutage() {
+        assertEquals(
+                "Link 0 from node 2 to node 1 is DEGRADED: up now, but failed its last test",
+                table(3, "n", 80, "0:100").getLast());
+    }
+
+    private static List<String> table(final int count, final String name, final int width, final String degraded) {
         final EngineState state = new EngineState(
                 0,
                 new TreeMap<>(),
@@ -37,7 +48,7 @@ class NodeTableTest {
                     .mapToObj(to -> to + ":0:UP:250:0 " + to + ":1:UP:12345:2")
                     .collect(Collectors.joining(" "));
             final String faulty = links.replace(" 3:1:UP:12345:2", " 3:1:DOWN:-1:-1")
-                    .replaceFirst("^1:0:UP:250:0", "1:0:DEGRADED:300000:41");
+                    .replaceFirst("^1:0:UP:250:0", "1:0:DEGRADED:" + degraded);
             state.statistics().put(MemberReport.LINKS.key(id), CmapValue.ofString(id == 2 ? faulty : links));
         }
         state.statistics().remove(MemberReport.LINKS.key(3));
