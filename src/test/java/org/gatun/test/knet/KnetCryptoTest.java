@@ -138,7 +138,14 @@ class KnetCryptoTest {
                     final long start = Long.parseLong(fields[0], 16);
                     final ByteBuffer content =
                             ByteBuffer.allocate(Math.toIntExact(Long.parseLong(fields[1], 16) - start));
-                    memory.read(content, start);
+                    try {
+                        memory.read(content, start);
+                    } catch (final IOException e) {
+                        // The compilers unmap their blocks all the time.
+                        if (Files.readAllLines(process.resolve("maps")).contains(mapping)) {
+                            throw e;
+                        }
+                    }
                     if (new String(content.array(), StandardCharsets.ISO_8859_1).contains(bytes)) {
                         return Optional.of(mapping);
                     }

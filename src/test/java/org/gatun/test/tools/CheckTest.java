@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Checks that {@code gatun check} predicts the effect of a reload on Gatun and C corosync. */
 @Tag("interop")
+@Tag("busy")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CheckTest {
     private static final Pattern EFFECTIVE = Pattern.compile("effective values: (.*)");
