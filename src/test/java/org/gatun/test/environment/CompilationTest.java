@@ -57,6 +57,7 @@ class CompilationTest {
         """;
 
     @Test
+    @Tag("latency")
     void shouldOptimizeAnIdleEngineAndKeepTheCodeThroughRingChanges() {
         final ClusterSettings settings = ClusterSettings.DEFAULT
                 .withTokenMs(3000)
@@ -78,6 +79,7 @@ class CompilationTest {
 
     /** The training ring uses classes that this engine never needs. */
     @Test
+    @Tag("latency")
     void shouldOptimizeAnEngineWithoutKnetOrEncryption() {
         try (Cluster cluster =
                 Cluster.bridged(new EngineMix("GC"), ClusterSettings.DEFAULT).start()) {
