@@ -17,7 +17,7 @@ public final class KeyRedactor {
     private static final String NAME = "[\\w.]{1," + 2 * SECRET_MIN + "}";
     /** Only names and paths are long, and a key has at least 127 characters. */
     private static final Pattern HARMLESS = Pattern.compile("|}|" + NAME + "\\s*\\{|(?!(?i:(totem\\.)?key)\\b)" + NAME
-            + "(\\s*:\\s*.{0," + SECRET_MIN + "}|(addr|file|dir|name|host|log)\\s*:.{0,126})");
+            + "(\\s*:\\s*.{0," + SECRET_MIN + "}|(?<=addr|file|dir|name|host|log)\\s*:.{0,126})");
 
     private static final Pattern LABEL = Pattern.compile("\\s*(#|key\\s*:\\s?)?");
     private static final Pattern IN_CMAP = Pattern.compile("(?d)(totem\\.key \\(\\w+\\) = ).*");

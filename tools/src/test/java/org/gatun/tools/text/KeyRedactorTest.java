@@ -47,7 +47,8 @@ final class KeyRedactorTest {
 
     @Test
     void shouldKeepEverythingElse() {
-        final String configuration = "totem {\r\n  keyfile: /etc/corosync/keys/of/this/cluster\n\n  token: 3000\n}\n";
+        final String configuration =
+                "totem {\r\n  keyfile: /etc/corosync/keys/of/this/cluster\n\n  name: alpha.rack12.north.example.org\n}\n";
         final KeyRedactor redactor = new KeyRedactor("# A comment\n" + configuration);
         assertEquals("#(removed)\n" + configuration, redactor.configuration());
         assertEquals("warning  totem.key: has changed", redactor.redact("warning  totem.key: has changed"));
