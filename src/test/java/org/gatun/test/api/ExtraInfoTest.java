@@ -14,8 +14,8 @@ import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineMix;
-import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.engines.JavaPrograms;
+import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +56,9 @@ class ExtraInfoTest {
                             cluster.engine(1).onHost(JavaPrograms.command(Device.class)), "", Duration.ofMinutes(1))
                     .orThrow()
                     .output();
-            assertEquals(List.of("NOT_EXIST", "OK", "event 7 1 north", "north", "true"), output.lines().toList());
+            assertEquals(
+                    List.of("NOT_EXIST", "OK", "event 7 1 north", "north", "true"),
+                    output.lines().toList());
             cluster.awaitRing(List.of(1, 2));
         }
     }
