@@ -243,6 +243,13 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
             return all.filter(p -> p.getFileName()
                             .toString()
                             .startsWith("qb-" + ProcessHandle.current().pid() + "-"))
+                    // A killed engine may have had the same process id.
+                    .filter(path -> path.toFile().lastModified()
+                            >= ProcessHandle.current()
+                                    .info()
+                                    .startInstant()
+                                    .orElseThrow()
+                                    .toEpochMilli())
                     .toList();
         } catch (final java.io.IOException e) {
             throw new java.io.UncheckedIOException(e);
