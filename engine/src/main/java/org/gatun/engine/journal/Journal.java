@@ -18,27 +18,38 @@ import org.gatun.engine.journal.JournalEntry.Kind;
  * @param names the host names of the configured nodes, by node id
  * @param entries the entries, oldest first
  * @param conflicts the node id conflicts since the engine started
+ * @param unreadable the number of parts that were invalid or of an unknown kind
  */
-public record Journal(Map<Integer, String> names, List<JournalEntry> entries, List<NodeIdConflictRecord> conflicts) {
+public record Journal(
+        Map<Integer, String> names, List<JournalEntry> entries, List<NodeIdConflictRecord> conflicts, int unreadable) {
     /** Follows each name, entry and conflict in the text. */
     public static final String SEPARATOR = " | ";
 
     private static final Pattern NAME = Pattern.compile("name (\\d{1,10}) ([ -~]+)");
     private static final int NAMES_MAX_LENGTH = 4000;
 
-    /** Parses untrusted text, and skips what is invalid or unknown. */
+    /** Parses untrusted text, and counts what is invalid or unknown. */
     public static Journal parse(final String text) {
         final Map<Integer, String> names = new HashMap<>();
         final List<JournalEntry> entries = new ArrayList<>();
+        final List<NodeIdConflictRecord> conflicts = NodeIdConflictRecord.parseAll(text);
+        int others = 0;
         for (final String part : text.split(Pattern.quote(SEPARATOR), -1)) {
             final Matcher name = NAME.matcher(part);
             if (name.matches()) {
                 names.put((int) Long.parseLong(name.group(1)), name.group(2));
-            } else {
+            } else if (!part.isEmpty()) {
+                others++;
                 JournalEntry.parse(part).ifPresent(entries::add);
             }
         }
-        return new Journal(Map.copyOf(names), List.copyOf(entries), NodeIdConflictRecord.parseAll(text));
+        return new Journal(
+                Map.copyOf(names), List.copyOf(entries), conflicts, others - entries.size() - conflicts.size());
+    }
+
+    /** Says how many entries could not be read, or returns an empty string. */
+    public String problem() {
+        return unreadable == 0 ? "" : unreadable + " of its entries cannot be read, and may be from a later release";
     }
 
     /** Returns the text of as many names as fit into a quarter of a journal. */
@@ -60,7 +71,8 @@ public record Journal(Map<Integer, String> names, List<JournalEntry> entries, Li
                 entries.stream()
                         .map(entry -> entry.kind() == Kind.SAVED ? entry.as(Kind.CRASH) : entry)
                         .toList(),
-                conflicts);
+                conflicts,
+                unreadable);
     }
 
     /** Returns since when a node has not been a member, or empty if it is one. See {@link #noQuorumSince}. */

@@ -73,6 +73,8 @@ public enum JournalField {
     /** The most links in a field. Further ones are omitted. */
     static final int LINKS_MAX = 32;
 
+    private static final Pattern PROSE_LINK = Pattern.compile("link ([0-7]) to nodes?((?: -?\\d{1,10})+)");
+
     private enum Type {
         NUMBER("-?\\d{1,15}"),
         NODES("\\d{1,10}( \\d{1,10}){0,255}"),
@@ -96,7 +98,8 @@ public enum JournalField {
     }
 
     /** Returns the value of untrusted text, or {@code null} if it is invalid. */
-    Object parse(final String text) {
+    Object parse(final String stored) {
+        final String text = this == DOWN_LINKS && stored.startsWith("link ") ? linksOfProse(stored) : stored;
         if (!type.syntax.matcher(text).matches()) {
             return null;
         }
@@ -110,6 +113,17 @@ public enum JournalField {
             case VOTE -> VoteState.valueOf(text.toUpperCase(Locale.ROOT));
             case TEXT -> text;
         };
+    }
+
+    /** Converts the form that journals may have on disk: {@code link 0 to nodes 2 3 and link 1 to node 3}. */
+    private static String linksOfProse(final String text) {
+        return PROSE_LINK
+                .matcher(text)
+                .results()
+                .flatMap(link -> Stream.of(link.group(2).strip().split(" "))
+                        .map(node -> link.group(1) + ':' + format(nodeId(node))))
+                .limit(LINKS_MAX)
+                .collect(Collectors.joining(" "));
     }
 
     private static int nodeId(final String text) {

@@ -75,13 +75,14 @@ public final class JournalFile {
             return new Content(journal, "it is truncated, damaged or has an unknown format");
         }
         final List<JournalEntry> entries = new ArrayList<>(journal.entries());
-        String problem = "";
+        String problem = journal.problem();
         if (header.generation == 0 || header.generation > generation) {
             problem = "it is truncated or damaged, and its latest entries may be lost";
             // The lost generation may have recorded an exit.
             entries.removeIf(entry -> entry.kind() == Kind.SAVED);
         }
-        return new Content(new Journal(journal.names(), List.copyOf(entries), journal.conflicts()), problem);
+        return new Content(
+                new Journal(journal.names(), List.copyOf(entries), journal.conflicts(), journal.unreadable()), problem);
     }
 
     private static Line line(final String all, final int offset) {

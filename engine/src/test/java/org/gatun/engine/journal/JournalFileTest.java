@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JournalFileTest {
     @TempDir
@@ -99,6 +101,28 @@ class JournalFileTest {
     @Test
     void shouldSkipInvalidEntriesAndUnknownFields() throws IOException {
         file.write(" | later; at 1 | start; at x | formed; members one | formed; members 4294967295; later 1");
-        assertEquals("[formed; members 4294967295]", read());
+        assertEquals(
+                "[formed; members 4294967295]3 of its entries cannot be read, and may be from a later release", read());
+    }
+
+    /** Each release has recorded the loss of node 3, whose two links were down, in its own syntax. */
+    @ParameterizedTest
+    @CsvSource({"2f5ad667, 6", "779faa0e, 8"})
+    void shouldReadEveryEntryThatAReleaseHasStored(final String release, final int entries) {
+        final JournalFile.Content content = new JournalFile(Path.of("src/test/resources/frozen", release), 1).read();
+        assertEquals("", content.problem());
+        assertEquals(entries, content.journal().entries().size());
+        assertEquals(
+                List.of("0:3 1:3"),
+                content.journal().entries().stream()
+                        .filter(entry -> entry.has(JournalField.MISSING))
+                        .map(entry -> entry.text(JournalField.DOWN_LINKS))
+                        .toList());
+    }
+
+    @Test
+    void shouldConvertEachLinkOfTheOlderSyntax() throws IOException {
+        file.write("stall; down-links link 0 to nodes 2 -1 and link 1 to node 3");
+        assertEquals("[stall; down-links 0:2 0:4294967295 1:3]", read());
     }
 }

@@ -38,6 +38,12 @@ final class FileRingIdStoreTest {
     }
 
     @Test
+    void shouldLoadWhatTheFirstReleaseHasStored() throws IOException {
+        Files.copy(Path.of("src/test/resources/frozen/2f5ad667/ringid_1"), directory.resolve("ringid_1"));
+        assertEquals(21, new FileRingIdStore(directory, 1).load());
+    }
+
+    @Test
     void shouldReserveNumbersBeforeTheFirstRing() throws IOException {
         final FileRingIdStore store = new FileRingIdStore(directory, 1);
         assertEquals(0, store.load());

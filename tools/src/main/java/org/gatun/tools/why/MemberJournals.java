@@ -30,7 +30,7 @@ import org.gatun.tools.observe.MemberReports;
  *
  * @param journals by node id, the local node's first
  * @param unresponsive the members that did not respond
- * @param problems sentences about files that could not be read
+ * @param problems sentences about what could not be read
  */
 public record MemberJournals(Map<Integer, Journal> journals, List<Integer> unresponsive, List<String> problems) {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -57,7 +57,12 @@ public record MemberJournals(Map<Integer, Journal> journals, List<Integer> unres
             final List<Integer> unresponsive = state.members().stream()
                     .filter(id -> !journals.containsKey(id))
                     .toList();
-            return Optional.of(new MemberJournals(journals, unresponsive, List.of()));
+            final List<String> problems = journals.entrySet().stream()
+                    .filter(member -> member.getValue().unreadable() > 0)
+                    .map(member -> "The journal of node " + Integer.toUnsignedString(member.getKey())
+                            + " is incomplete: " + member.getValue().problem() + '.')
+                    .toList();
+            return Optional.of(new MemberJournals(journals, unresponsive, problems));
         }
     }
 

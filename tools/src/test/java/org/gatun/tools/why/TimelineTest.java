@@ -90,7 +90,8 @@ final class TimelineTest {
                         journals.get(1).entries().stream()
                                 .map(entry -> entry.with(AT, entry.number(AT) + 3_600_000))
                                 .toList(),
-                        List.of()));
+                        List.of(),
+                        0));
         assertEvents(
                 "10 contact was lost with gamma, which kept running; alpha and beta kept quorum, gamma lost quorum; service stopped for 7.0 s, and for 30.0 s on gamma.",
                 "40 gamma joined.");

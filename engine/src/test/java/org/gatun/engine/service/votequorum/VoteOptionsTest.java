@@ -443,6 +443,11 @@ final class VoteOptionsTest {
     }
 
     @Test
+    void shouldLoadTheExpectedVotesThatTheFirstReleaseHasStored() {
+        assertEquals(3, new ExpectedVotesFile(Path.of("src/test/resources/frozen/2f5ad667"), null).load());
+    }
+
+    @Test
     void shouldTrackExpectedVotesInMemoryWhereTheyCannotBeStored(@TempDir final Path state) {
         final InMemoryQuorumCluster ring = InMemoryQuorumCluster.of(
                         2, Map.of("expected_votes_tracking", on(), "state_dir", text(state + "/missing")))
