@@ -23,8 +23,7 @@ public interface ClusterQuorum {
     QuorumState state();
 
     /**
-     * Blocks until the local partition is quorate, even if no engine is running. With
-     * {@link GatunBuilder#pollByCaller}, this call polls while it waits, unless another thread is polling.
+     * Blocks until the local partition is quorate, even if no engine is running.
      *
      * @throws GatunException INTERRUPT if interrupted; BAD_HANDLE if the connection is closed; ACCESS if this user is
      *     not allowed to connect

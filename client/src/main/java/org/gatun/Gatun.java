@@ -44,7 +44,8 @@ public interface Gatun extends AutoCloseable {
     }
 
     /**
-     * Joins a process group. Blocks until this process is a member and the listener has received the first view.
+     * Joins a process group. Blocks until this process is a member and the listener has received the first view. A
+     * {@link StatefulListener} has only received {@link GroupListener#onJoin} by then.
      *
      * @param name the group name, at most 128 bytes in UTF-8
      * @throws GatunException EXIST if this process is already a member; NAME_TOO_LONG if the name is too long;

@@ -17,7 +17,8 @@ public interface GatunBuilder {
 
     /**
      * Disables the library's event thread. Listeners are then called inside {@link Gatun#poll}, and events are queued
-     * between polls.
+     * between polls. Only a new listener's first view or state comes inside the call that registers it, unless another thread polls:
+     * then it comes in that thread's next poll.
      */
     GatunBuilder pollByCaller();
 

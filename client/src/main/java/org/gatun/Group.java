@@ -86,7 +86,9 @@ public interface Group extends AutoCloseable {
      *
      * @throws IndexOutOfBoundsException if the range is outside the segment
      */
-    boolean offer(MemorySegment message, long offset, int length);
+    default boolean offer(final MemorySegment message, final long offset, final int length) {
+        return trySend(message, offset, length) == SendStatus.OK;
+    }
 
     /** Tries to send a byte array to the group; see {@link #offer(ByteBuffer)}. */
     default boolean offer(final byte[] message) {
@@ -98,6 +100,17 @@ public interface Group extends AutoCloseable {
         return offer(message.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Tries to send like {@link #offer(MemorySegment, long, int)}, and returns why nothing was sent. */
+    SendStatus trySend(MemorySegment message, long offset, int length);
+
+    /**
+     * Claims space for a message that the caller writes in place, without allocating. The caller must commit or close the claim.
+     *
+     * @param length the exact length of the message in bytes, 0..1,047,552
+     * @throws GatunException BAD_HANDLE if the group is closed
+     */
+    Claim tryClaim(int length);
+
     /**
      * Returns whether this process has left the group or its listener has failed. Losing the engine does not close a
      * group.
@@ -106,7 +119,7 @@ public interface Group extends AutoCloseable {
 
     /**
      * Blocks until the group is closed and its listener has returned from its last call. With
-     * {@link GatunBuilder#pollByCaller}, this call polls while it waits, unless another thread is polling.
+     * {@link GatunBuilder#pollByCaller}, this call polls while it waits, unless the last poll was on another thread.
      *
      * @throws GatunException FAILED_OPERATION if the group was closed by an exception from the listener, which is the
      *     cause; INTERRUPT if interrupted

@@ -22,8 +22,8 @@ public interface GroupListener {
     void onMessage(Member from, ByteBuffer message);
 
     /**
-     * Called once, before any other method and before {@link Gatun#join} returns, so that the listener can send to the
-     * group.
+     * Called once, before any other method, so that the listener can send to the group. That is before {@link Gatun#join} returns,
+     * unless another thread {@linkplain GatunBuilder#pollByCaller polls}.
      */
     default void onJoin(final Group group) {}
 

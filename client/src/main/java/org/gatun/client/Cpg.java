@@ -24,15 +24,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Multicast and delivery of unfragmented messages do not allocate.
  */
 public final class Cpg extends ServiceClient {
-    private static final int PARTIAL_RETRIES = 100;
-    private static final int PARTIAL_RETRY_MS = 10;
+    private static final long FRAGMENT_TIMEOUT_NS = 1_000_000_000L;
+    private static final long FRAGMENT_RETRY_NS = 250_000L;
     /**
      * The delay before a rejected leave is retried. The engine rejects a leave until the join has been delivered, which
      * needs the token. libcpg retries without a delay.
      */
     private static final int LEAVE_RETRY_MS = 1;
-
-    private static final long FULL_HEAP_RETRY_NS = 10_000_000L;
 
     private static final int REQUEST_CAPACITY = 256;
     /** The highest flow control level that rejects multicasts. At this level, other requests wait in their queue. */
@@ -43,7 +41,6 @@ public final class Cpg extends ServiceClient {
     private final int pid;
     private byte @Nullable [] group;
     private boolean hasDatagrams;
-    private volatile boolean isMailbox;
 
     private Cpg(final ClientEndpoint endpoint, final CpgListener listener, final int flags) throws CsException {
         super(endpoint, "cpg", REQUEST_CAPACITY, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
@@ -115,7 +112,7 @@ public final class Cpg extends ServiceClient {
     /**
      * Joins as a mailbox, for the implementation of {@link org.gatun.spi.Mailbox}. Configuration changes then list no current
      * members, and the first ones report them as joined. Messages wait in the connection's queue while the ring is busy.
-     * An event whose listener throws {@link OutOfMemoryError} is dispatched again.
+     *
      *
      * @param secret 16 random bytes, which determine the member's incarnation and pid
      * @return NOT_SUPPORTED if the engine is C corosync, or a result of {@link #join(byte[])}
@@ -132,7 +129,7 @@ public final class Cpg extends ServiceClient {
         final CsError error = call(CpgMessages.JOIN, MailboxMessages.JOIN_LENGTH);
         if (error == CsError.OK) {
             group = name;
-            isMailbox = true;
+
             client.setFlowControlMax(1);
         }
         return error;
@@ -214,7 +211,7 @@ public final class Cpg extends ServiceClient {
      * Enables {@link #sendDatagram}, {@link CpgListener#datagram} and {@link CpgListener#ringEnd}. Call it before
      * {@link #join}. This connection then drops a fragmented message that spans a configuration change.
      *
-     * @return OK; NOT_SUPPORTED if the engine is C corosync or an older Gatun; LIBRARY if the connection is lost
+     * @return OK; NOT_SUPPORTED if the engine is C corosync or has another version of these extensions; LIBRARY if the connection is lost
      */
     public CsError enableDatagrams() {
         RequestHeader.put(request, 0, CpgMessages.LOCAL_GET, CpgMessages.ENABLE_LENGTH);
@@ -223,7 +220,9 @@ public final class Cpg extends ServiceClient {
         if (result(rc) != CsError.OK) {
             return result(rc);
         }
-        hasDatagrams = rc == CpgMessages.ENABLE_RESPONSE_LENGTH;
+        hasDatagrams = rc >= CpgMessages.ENABLE_RESPONSE_LENGTH
+                && Marshal.getInt(responseBuffer, CpgMessages.ENABLE_RESPONSE_VERSION)
+                        == CpgMessages.EXTENSIONS_VERSION;
         events.dropsSpanningMessages = hasDatagrams;
         return hasDatagrams ? CsError.OK : CsError.NOT_SUPPORTED;
     }
@@ -295,14 +294,17 @@ public final class Cpg extends ServiceClient {
     }
 
     private CsError sendFragment(final MemorySegment message, final long offset, final int length) {
-        CsError error = CsError.TRY_AGAIN;
-        for (int i = 0; i <= PARTIAL_RETRIES && error == CsError.TRY_AGAIN; i++) {
-            if (i > 0 && !sleep(PARTIAL_RETRY_MS)) {
+        final long startNs = System.nanoTime();
+        while (true) {
+            final CsError error = result(exchange(CpgMessages.PARTIAL_DATA, message, offset, length));
+            if (error != CsError.TRY_AGAIN || System.nanoTime() - startNs > FRAGMENT_TIMEOUT_NS) {
+                return error;
+            }
+            LockSupport.parkNanos(FRAGMENT_RETRY_NS);
+            if (Thread.currentThread().isInterrupted()) {
                 return CsError.INTERRUPT;
             }
-            error = result(exchange(CpgMessages.PARTIAL_DATA, message, offset, length));
         }
-        return error;
     }
 
     private static boolean sleep(final int milliseconds) {
@@ -374,12 +376,8 @@ public final class Cpg extends ServiceClient {
             try {
                 events.handle(id, event);
                 return;
-            } catch (final OutOfMemoryError e) {
-                // A mailbox cannot ask for its members again, so it must miss no event.
-                if (!isMailbox || !client.isConnected()) {
-                    throw e;
-                }
-                LockSupport.parkNanos(FULL_HEAP_RETRY_NS);
+            } catch (final Error e) {
+                events.listener.eventFailed(e);
             }
         }
     }

@@ -39,7 +39,7 @@ final class CpgEvents {
 
     private record Sender(int nodeId, int pid) {}
 
-    private final CpgListener listener;
+    final CpgListener listener;
     private final Map<Sender, PartialMessage> partialMessages = new HashMap<>();
     /** Whether a fragmented message is dropped if it spans a configuration change, as only some members may have it. */
     volatile boolean dropsSpanningMessages;

@@ -66,4 +66,9 @@ public interface CpgListener {
 
     /** Called with proof that the process of a mailbox has exited, after {@link Cpg#joinAsMailbox}. */
     default void mailboxExited(final long incarnation) {}
+
+    /** Called with an error that the decoding or the handling of an event has thrown. If this returns, the event is dispatched again. */
+    default void eventFailed(final Error error) {
+        throw error;
+    }
 }

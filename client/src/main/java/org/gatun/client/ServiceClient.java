@@ -30,7 +30,7 @@ public abstract sealed class ServiceClient implements AutoCloseable permits Cfg,
     /** The last response. */
     final MessageReader response = new MessageReader();
 
-    private final MemorySegment responseBuffer;
+    final MemorySegment responseBuffer;
     private final MessageReader event = new MessageReader();
     private Runnable responseListener = () -> {};
 

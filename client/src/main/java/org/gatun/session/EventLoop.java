@@ -5,9 +5,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.ipc.api.CsError;
+import org.gatun.spi.FullHeap;
 
 /**
  * Drives a session's subscriptions and calls their listeners, either on its own thread or on the threads that poll it,
@@ -19,6 +21,9 @@ final class EventLoop {
     private static final int RECHECK_INTERVAL_MS = 20;
     /** Interval at which a thread checks for an interrupt, which does not end its wait for events. */
     private static final long INTERRUPT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** The longest wait for an event by a thread that drives the loop outside a poll, and so keeps the poller out. */
+    private static final int HANDOVER_MS = 1;
 
     private static final long HANDOVER_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
@@ -48,6 +53,8 @@ final class EventLoop {
 
     private final boolean hasThread;
     private volatile boolean isClosed;
+    /** The thread that has polled last, or {@code null}. */
+    private volatile Thread lastPoller;
     /** Confined to the driver. */
     private long timeSliceStartNs = System.nanoTime();
 
@@ -73,9 +80,9 @@ final class EventLoop {
             while (!isClosed) {
                 try {
                     dispatchUntil(System.nanoTime() + FOREVER_NS, () -> false);
-                } catch (final OutOfMemoryError e) {
-                    // It was not thrown while an event was dispatched, so none is lost.
-                    awaitHeap();
+                } catch (final Error e) {
+                    // No event is lost: a subscription has either repeated it, or has ended.
+                    FullHeap.awaitSpace(e);
                 }
             }
         } finally {
@@ -87,11 +94,6 @@ final class EventLoop {
         }
     }
 
-    /** Gives the application time to free some of its heap. */
-    static void awaitHeap() {
-        LockSupport.parkNanos(RECHECK_INTERVAL_MS * 1_000_000L);
-    }
-
     /** Returns whether reconnecting to the engine depends on the calling thread. */
     boolean dependsOnCaller() {
         return !hasThread || isDriver();
@@ -99,6 +101,17 @@ final class EventLoop {
 
     private boolean isDriver() {
         return driver.get() == Thread.currentThread();
+    }
+
+    /** Returns whether the caller is inside a poll, or is the loop's own thread. */
+    boolean isPolling() {
+        return hasThread || poller.get() == Thread.currentThread();
+    }
+
+    /** Returns whether the application polls on another thread, so that the caller must run no listener. */
+    boolean isPolledElsewhere() {
+        final Thread last = lastPoller;
+        return last != null && last != Thread.currentThread() && last.isAlive();
     }
 
     private void acquireForPolling() {
@@ -109,6 +122,7 @@ final class EventLoop {
             throw new IllegalStateException(
                     "concurrent poll from two threads: thread=" + self.getName() + ", other=" + other.getName());
         }
+        lastPoller = self;
         while (!driver.compareAndSet(null, self)) {
             eventPoller.wakeup();
             LockSupport.parkNanos(HANDOVER_PARK_NS);
@@ -264,15 +278,15 @@ final class EventLoop {
     }
 
     /**
-     * Waits for a condition that depends on one subscription. A listener may wait for a subscription other than its
-     * own, and only that one is dispatched meanwhile.
+     * Waits for a condition that depends on one subscription. Unless the loop has a driver, only that subscription is dispatched
+     * meanwhile. The same holds for a listener, which may wait for a subscription other than its own.
      *
      * @return true if the condition holds, false on timeout
      * @throws GatunException INTERRUPT if the thread is interrupted
      */
     boolean awaitFrom(final Subscription<?> subscription, final BooleanSupplier isDone, final long timeoutNs) {
         if (!isDriver()) {
-            return await(isDone, timeoutNs);
+            return await(isDone, timeoutNs, () -> true, _ -> stepAlone(subscription, HANDOVER_MS));
         }
         final long deadlineNs = System.nanoTime() + timeoutNs;
         while (!isDone.getAsBoolean()) {
@@ -280,19 +294,35 @@ final class EventLoop {
             if (System.nanoTime() - deadlineNs > 0) {
                 return false;
             }
-            if (step(subscription, RECHECK_INTERVAL_MS) == 0 && subscription.isDisconnected()) {
-                closeIfEngineTerminated();
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-            }
+            stepAlone(subscription, RECHECK_INTERVAL_MS);
         }
         return true;
     }
 
-    /**
-     * Waits for a condition that depends on any subscription or on another thread. Like {@link #awaitFrom}, but must
-     * not be called from a listener.
-     */
-    boolean await(final BooleanSupplier isDone, final long timeoutNs) {
+    private void stepAlone(final Subscription<?> subscription, final int timeoutMs) {
+        if (step(subscription, timeoutMs) == 0 && subscription.isDisconnected()) {
+            closeIfEngineTerminated();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(HANDOVER_MS));
+        }
+    }
+
+    /** Waits for a condition, and polls meanwhile unless another thread is the application's poller. Not for a listener. */
+    void awaitPolling(final BooleanSupplier isDone) {
+        await(
+                isDone,
+                FOREVER_NS,
+                () -> !isPolledElsewhere(),
+                remainingNs -> dispatchUntil(
+                        System.nanoTime() + Math.min(remainingNs, INTERRUPT_CHECK_NS),
+                        () -> isDone.getAsBoolean() || poller.get() != null));
+    }
+
+    /** Waits for a condition. While no thread drives the loop and {@code mayDrive} holds, it calls {@code drive} with the remaining time. */
+    private boolean await(
+            final BooleanSupplier isDone,
+            final long timeoutNs,
+            final BooleanSupplier mayDrive,
+            final LongConsumer drive) {
         checkNotInListener();
         final long deadlineNs = System.nanoTime() + Math.min(timeoutNs, FOREVER_NS);
         while (!isDone.getAsBoolean()) {
@@ -301,17 +331,17 @@ final class EventLoop {
             if (remainingNs <= 0) {
                 return false;
             }
-            if (hasThread || poller.get() != null || !driver.compareAndSet(null, Thread.currentThread())) {
-                final long recheckNs = TimeUnit.MILLISECONDS.toNanos(RECHECK_INTERVAL_MS);
-                awaitChange(isDone, hasThread ? remainingNs : Math.min(remainingNs, recheckNs));
-            } else {
+            final boolean needsDriver = !hasThread && poller.get() == null && mayDrive.getAsBoolean();
+            if (needsDriver && driver.compareAndSet(null, Thread.currentThread())) {
                 try {
-                    dispatchUntil(
-                            System.nanoTime() + Math.min(remainingNs, INTERRUPT_CHECK_NS),
-                            () -> isDone.getAsBoolean() || poller.get() != null);
+                    drive.accept(remainingNs);
                 } finally {
                     release();
                 }
+            } else {
+                // Several waiters take turns at driving.
+                final long recheckNs = TimeUnit.MILLISECONDS.toNanos(needsDriver ? HANDOVER_MS : RECHECK_INTERVAL_MS);
+                awaitChange(isDone, hasThread ? remainingNs : Math.min(remainingNs, recheckNs));
             }
         }
         return true;

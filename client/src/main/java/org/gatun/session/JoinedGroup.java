@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
+import org.gatun.Claim;
 import org.gatun.DeliveryGuarantee;
 import org.gatun.Gap;
 import org.gatun.GatunException;
@@ -22,6 +22,8 @@ import org.gatun.GroupListener;
 import org.gatun.Keys;
 import org.gatun.Member;
 import org.gatun.SegmentListener;
+import org.gatun.SendStatus;
+import org.gatun.StatefulListener;
 import org.gatun.View;
 import org.gatun.client.CmapValue;
 import org.gatun.client.Cpg;
@@ -56,10 +58,10 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
     private final DeliveryGuarantee requestedGuarantee;
     private final GroupListener listener;
     private final long incarnation = newIncarnation();
-    /** Serializes requests, since a connection accepts them from one thread at a time. */
-    private final ReentrantLock requests = new ReentrantLock();
-    /** Number of messages sent since this process joined. Guarded by {@link #requests}. */
-    private long sent;
+    private final GroupSender sender;
+    /** Stands between the group and a {@link StatefulListener}, or is {@code null}. */
+    private final StateTransfer transfer;
+
     /** Number of sent messages that have come back, even between rings. Confined to the loop thread. */
     private long confirmed;
     /** Whether the engine has marked the rest of this ring's messages as without quorum. Confined to the loop thread. */
@@ -97,7 +99,9 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
         this.quorum = quorum;
         this.name = name;
         this.requestedGuarantee = requestedGuarantee;
-        this.listener = listener;
+        sender = new GroupSender(this, requestedGuarantee);
+        transfer = listener instanceof final StatefulListener stateful ? new StateTransfer(this, stateful) : null;
+        this.listener = transfer == null ? listener : transfer;
     }
 
     private static long newIncarnation() {
@@ -133,11 +137,31 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
         if (error != CsError.OK) {
             final CsException failure = new CsException("enable datagrams", error);
             if (error == CsError.NOT_SUPPORTED) {
-                failure.initCause(new UnsupportedOperationException("this group needs a Gatun engine on this node"));
+
                 end(failure);
             }
             throw failure;
         }
+    }
+
+    /** Passes a message to a listener, in place if that can take it so. */
+    static void deliver(
+            final GroupListener to,
+            final Member from,
+            final MemorySegment message,
+            final long offset,
+            final int length) {
+        if (to instanceof final SegmentListener inPlace) {
+            inPlace.onMessage(from, message, offset, length);
+        } else {
+            to.onMessage(from, copy(message, offset, length));
+        }
+    }
+
+    static ByteBuffer copy(final MemorySegment source, final long offset, final int length) {
+        final byte[] bytes = new byte[length];
+        MemorySegment.copy(source, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
+        return ByteBuffer.wrap(bytes);
     }
 
     private final class CpgHandler implements CpgListener {
@@ -145,17 +169,13 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
         public void deliver(
                 final int nodeId, final int pid, final MemorySegment message, final long offset, final int length) {
             final Member from = member(nodeId, pid);
-            if (from.equals(self)) {
+            if (from.equals(self) && !isControl(message, offset, length)) {
                 confirmed++;
             }
             if (isEnded() || isBetweenRings) {
                 return;
             }
-            if (listener instanceof final SegmentListener inPlace) {
-                inPlace.onMessage(from, message, offset, length);
-            } else {
-                listener.onMessage(from, copy(message, offset, length));
-            }
+            JoinedGroup.deliver(listener, from, message, offset, length);
         }
 
         @Override
@@ -164,12 +184,6 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
             if (isReady() && !isEnded() && listener instanceof final DatagramListener receiver) {
                 receiver.onDatagram(member(nodeId, pid), copy(datagram, offset, length));
             }
-        }
-
-        private static ByteBuffer copy(final MemorySegment source, final long offset, final int length) {
-            final byte[] bytes = new byte[length];
-            MemorySegment.copy(source, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
-            return ByteBuffer.wrap(bytes);
         }
 
         @Override
@@ -326,14 +340,16 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
      */
     @Override
     int dispatch(final Cpg group, final int timeoutMs) {
-        final int events = timeoutMs == BUSY_POLL ? group.poll(MAX_EVENTS_PER_STEP) : super.dispatch(group, timeoutMs);
+        final boolean wasReady = isReady();
+        final int events = timeoutMs == BUSY_POLL ? group.poll(maxEvents()) : super.dispatch(group, timeoutMs);
         if (events > 0) {
             loop.engine.isUnresponsive = false;
         }
-        return events >= 0 && isReady() && change == null && notifyQuorum() ? events + 1 : events;
+        final boolean isSettled = events >= 0 && wasReady && isReady() && change == null;
+        return isSettled && notifyQuorum() ? events + 1 : events;
     }
 
-    private static View withQuorum(final View last, final boolean isQuorate) {
+    static View withQuorum(final View last, final boolean isQuorate) {
         return new View(last.members(), List.of(), List.of(), Map.of(), Optional.empty(), isQuorate);
     }
 
@@ -356,15 +372,32 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
     }
 
     private long unconfirmed() {
-        requests.lock();
+        final long unconfirmed = sender.takeSent() - confirmed;
+        confirmed = 0;
+        return unconfirmed;
+    }
+
+    /** Waits for an open claim, whose memory belongs to the connection. */
+    @Override
+    void closeLost(final Cpg dead) {
+        sender.requests.lock();
         try {
-            final long unconfirmed = sent - confirmed;
-            sent = 0;
-            confirmed = 0;
-            return unconfirmed;
+            dead.close();
         } finally {
-            requests.unlock();
+            sender.requests.unlock();
         }
+    }
+
+    @Override
+    void onEnded() {
+        if (transfer != null) {
+            transfer.releaseSnapshots();
+        }
+    }
+
+    /** Returns the sequence number of the last view's ring. */
+    long ringSequence() {
+        return viewRing.sequence();
     }
 
     @Override
@@ -403,22 +436,28 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
     }
 
     @Override
-    public boolean offer(final MemorySegment message, final long offset, final int length) {
-        requests.lock();
-        try {
-            final Cpg group = readyConnection();
-            if (group == null) {
-                return false;
-            }
-            final CsError error = requestedGuarantee == DeliveryGuarantee.SAFE
-                    ? group.multicastSafe(message, offset, length)
-                    : group.multicast(message, offset, length);
-            if (error == CsError.OK) {
-                sent++;
-            }
-            return isSent(error, length);
-        } finally {
-            requests.unlock();
+    public SendStatus trySend(final MemorySegment message, final long offset, final int length) {
+        checkMessage(message, offset, length);
+        return sender.trySend(message, offset, length);
+    }
+
+    @Override
+    public Claim tryClaim(final int length) {
+        return sender.tryClaim(length);
+    }
+
+    /** Returns whether a message belongs to a state transfer. */
+    boolean isControl(final MemorySegment message, final long offset, final int length) {
+        return transfer != null && StateTransfer.isControl(message, offset, length);
+    }
+
+    /** In a group with state, a member that joins between two fragments would miss a message. */
+    void checkMessage(final MemorySegment message, final long offset, final int length) {
+        if (transfer != null && length > Cpg.atomicMessageMax()) {
+            throw new GatunException("send to group " + name + ", which has state: length=" + length, CsError.TOO_BIG);
+        }
+        if (isControl(message, offset, length)) {
+            throw new IllegalArgumentException("the message begins like one of a state transfer");
         }
     }
 
@@ -428,36 +467,18 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
         if (length > MAX_DATAGRAM_BYTES) {
             throw new IllegalArgumentException("datagram exceeds " + MAX_DATAGRAM_BYTES + " bytes: length=" + length);
         }
-        final MemorySegment bytes = MemorySegment.ofBuffer(datagram);
-        requests.lock();
-        try {
-            final Cpg group = readyConnection();
-            return group != null && isSent(group.sendDatagram(nodeId, bytes, 0, length), length);
-        } finally {
-            requests.unlock();
-        }
-    }
-
-    /** Returns the connection on which to send, or {@code null} while the engine is down. */
-    private Cpg readyConnection() {
-        if (isEnded()) {
-            throw new GatunException("group " + name + " is closed", CsError.BAD_HANDLE);
-        }
-        final Cpg group = connection();
-        return isReady() ? group : null;
-    }
-
-    private boolean isSent(final CsError error, final int length) {
-        if (error != CsError.OK && !EngineAccess.RETRIABLE_ERRORS.contains(error)) {
-            throw new GatunException("send to group " + name + ": length=" + length, error);
-        }
-        return error == CsError.OK;
+        return sender.offerDatagram(nodeId, MemorySegment.ofBuffer(datagram), length);
     }
 
     @Override
     public void send(final MemorySegment message, final long offset, final int length) {
+        checkMessage(message, offset, length);
+        sendUnchecked(message, offset, length);
+    }
+
+    void sendUnchecked(final MemorySegment message, final long offset, final int length) {
         long backoffNs = MIN_BACKOFF_NS;
-        while (!offer(message, offset, length)) {
+        while (sender.trySend(message, offset, length) != SendStatus.OK) {
             EventLoop.checkInterrupt();
             final Cpg group = connection();
             if (loop.dependsOnCaller() && (group == null || !group.isConnected())) {
@@ -484,13 +505,14 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
      */
     @Override
     void close(final Cpg last) {
-        if (isReady() && requests.tryLock()) {
+        sender.close();
+        if (isReady() && sender.requests.tryLock()) {
             try {
                 last.shortenTimeout(loop.engine.leaveTimeoutMs());
                 last.leave();
                 loop.engine.isUnresponsive = !last.isConnected();
             } finally {
-                requests.unlock();
+                sender.requests.unlock();
             }
         }
         last.close();

@@ -18,6 +18,7 @@ import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.client.Connector;
 import org.gatun.ipc.message.MailboxMessages;
+import org.gatun.spi.FullHeap;
 import org.gatun.spi.Mailbox;
 import org.gatun.spi.OpenMailboxes;
 
@@ -72,7 +73,7 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
             // The engine may still list the previous connection as a member.
             final CsException failure = new CsException("join", error == CsError.EXIST ? CsError.TRY_AGAIN : error);
             if (error == CsError.NOT_SUPPORTED) {
-                failure.initCause(new UnsupportedOperationException("this group needs a Gatun engine on this node"));
+
                 end(failure);
             }
             throw failure;
@@ -97,6 +98,16 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
             if (isReady() && !isEnded()) {
                 listener.onMessage(member(from), ByteBuffer.wrap(message.toArray(ValueLayout.JAVA_BYTE)));
             }
+        }
+
+        /** A mailbox cannot ask for its members again, so it must miss no event. */
+        @Override
+        public void eventFailed(final Error error) {
+            if (isEnded() || !FullHeap.isCauseOf(error)) {
+                throw error;
+            }
+            listener.onFullHeap(error);
+            FullHeap.awaitSpace(error);
         }
 
         @Override
@@ -131,7 +142,7 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
             if (!isOpened) {
                 listener.onOpen(JoinedMailbox.this);
                 isOpened = true;
-                OpenMailboxes.add(JoinedMailbox.this, listener);
+                OpenMailboxes.add(JoinedMailbox.this, loop.engine.endpoint, listener);
             }
             if (!isEnded()) {
                 listener.onChange(List.copyOf(earlier), List.of());
@@ -201,10 +212,9 @@ final class JoinedMailbox extends Subscription<Cpg> implements Mailbox {
 
     @Override
     void onListenerFailure(final Throwable failure) {
-        if (failure instanceof OutOfMemoryError) {
-            // It has lost no event; see Cpg.joinAsMailbox.
-            EventLoop.awaitHeap();
-            return;
+        if (failure instanceof final Error error && FullHeap.isCauseOf(error)) {
+            // The loop repeats the step.
+            throw error;
         }
         try {
             listener.onFailure(failure);

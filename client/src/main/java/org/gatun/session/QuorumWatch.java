@@ -28,6 +28,8 @@ class QuorumWatch extends Subscription<Quorum> implements QuorumListener {
      */
     private static final long QUORUM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final QuorumWatcher NO_WATCHER = _ -> {};
+
     private static final int STEP_MS = 1;
     /** Number of rings whose quorum state is kept for lagging listeners. Older rings count as not quorate. */
     private static final int RINGS_MAX = 64;
@@ -52,6 +54,16 @@ class QuorumWatch extends Subscription<Quorum> implements QuorumListener {
     QuorumWatch(final EventLoop loop, final QuorumWatcher watcher) {
         super(loop);
         this.watcher = watcher;
+    }
+
+    /** Creates a watch of the library's own, which any thread may dispatch. */
+    QuorumWatch(final EventLoop loop) {
+        this(loop, NO_WATCHER);
+    }
+
+    @Override
+    boolean callsApplication() {
+        return !watcher.equals(NO_WATCHER);
     }
 
     /** Returns the state last reported to the watcher. */
@@ -104,10 +116,13 @@ class QuorumWatch extends Subscription<Quorum> implements QuorumListener {
     public void quorum(final boolean isQuorate, final RingId ringId, final int[] members) {
         remember(ringId, isQuorate);
         if (ring == null || ring.equals(ringId)) {
-            final QuorumState next =
-                    new QuorumState(isQuorate, Arrays.stream(members).boxed().toList());
+            final QuorumState next = stateOf(isQuorate, members);
             deliverState(() -> notifyIfChanged(next));
         }
+    }
+
+    static QuorumState stateOf(final boolean isQuorate, final int[] members) {
+        return new QuorumState(isQuorate, Arrays.stream(members).boxed().toList());
     }
 
     private void remember(final RingId targetRing, final boolean isQuorate) {

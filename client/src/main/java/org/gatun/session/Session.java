@@ -19,6 +19,7 @@ import org.gatun.ReplicaOptions;
 import org.gatun.StateMachine;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.spi.DiskGate;
+import org.gatun.spi.FullHeap;
 import org.gatun.spi.Mailbox;
 import org.gatun.spi.ReplicaProvider;
 
@@ -55,6 +56,7 @@ public final class Session implements Gatun, Mailbox.Provider {
             final Duration timeout,
             final boolean isPolledByCaller) {
         final EngineAccess engine = new EngineAccess(endpoint, TimeUnit.NANOSECONDS.convert(timeout));
+        FullHeap.prepare();
         final Session session = new Session(engine, pollers, isPolledByCaller);
         try {
             session.keys.awaitEngine();
@@ -166,6 +168,7 @@ public final class Session implements Gatun, Mailbox.Provider {
         // Another thread may have opened one meanwhile.
         mailboxes.forEach(JoinedMailbox::notifyAndClose);
         replicaSessions.forEach(Session::close);
-        keys.disconnect();
+        keys.connection.disconnect();
+        quorum.disconnect();
     }
 }

@@ -34,6 +34,9 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
     private volatile Throwable cause;
     private volatile CsException connectFailure;
     private volatile boolean wasReady;
+    /** The delivery of the initial state, if that waits for the next poll. Confined to the loop thread. */
+    private Runnable deferredState;
+
     private long nextAttemptNs = System.nanoTime();
 
     Subscription(final EventLoop loop) {
@@ -49,8 +52,17 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
     /** Called when the engine whose state was last reported has disconnected. By default, the listener is not notified. */
     void onDisconnected() {}
 
+    /** Returns whether the listener is the application's. */
+    boolean callsApplication() {
+        return true;
+    }
+
     /** Called once, by the thread that has ended the subscription. */
     void onEnded() {}
+
+    void closeLost(final P dead) {
+        dead.close();
+    }
 
     /** Closes the connection that was open when the subscription ended. */
     void close(final P last) {
@@ -97,12 +109,17 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
     /**
      * Delivers the current state to the listener. If the listener throws, the state still counts as delivered, and the
      * polling thread gets the exception and can continue. On the first delivery, an exception ends the subscription,
-     * since the application has no handle to it yet.
+     * since the application has no handle to it yet. A thread that subscribes while the application polls on another one leaves the
+     * call to that one.
      */
     final void deliverState(final Runnable call) {
         isReady = true;
         try {
-            call.run();
+            if (!wasReady && callsApplication() && loop.isPolledElsewhere()) {
+                deferredState = call;
+            } else {
+                call.run();
+            }
         } catch (final RuntimeException | Error e) {
             if (!wasReady) {
                 end(e);
@@ -167,6 +184,12 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
     final int step(final int timeoutMs) {
         listenerLock.lock();
         try {
+            final Runnable state = deferredState;
+            if (state != null && !isEnded && !loop.isPolledElsewhere()) {
+                deferredState = null;
+                state.run();
+                return 1;
+            }
             if (isDisconnected() && System.nanoTime() - nextAttemptNs >= 0) {
                 connect();
             }
@@ -187,7 +210,12 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
 
     /** Dispatches one batch of events; see {@link ServiceClient#dispatch}. */
     int dispatch(final P now, final int timeoutMs) {
-        return now.dispatch(MAX_EVENTS_PER_STEP, timeoutMs == BUSY_POLL ? 0 : timeoutMs);
+        return now.dispatch(maxEvents(), timeoutMs == BUSY_POLL ? 0 : timeoutMs);
+    }
+
+    /** Returns the size of the next batch. Outside a poll, the thread that waits for the initial state must dispatch nothing after it. */
+    final int maxEvents() {
+        return wasReady || loop.isPolling() ? MAX_EVENTS_PER_STEP : 1;
     }
 
     /** Returns whether to retry after this error even though the subscription has never been connected. */
@@ -244,7 +272,7 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
             }
             connection = null;
         }
-        dead.close();
+        closeLost(dead);
         if (isReady) {
             isReady = false;
             onDisconnected();
@@ -286,7 +314,7 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
         if (isInListener()) {
             throw new IllegalStateException("a listener cannot wait for its own termination: " + operation);
         }
-        loop.await(() -> isEnded, Long.MAX_VALUE);
+        loop.awaitPolling(() -> isEnded);
         listenerLock.lock();
         listenerLock.unlock();
         if (cause != null) {

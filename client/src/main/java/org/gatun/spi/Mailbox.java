@@ -31,8 +31,8 @@ public interface Mailbox extends AutoCloseable {
     }
 
     /**
-     * Receives the events of a mailbox. All but the last two run on its event thread, and must not block. A call that throws
-     * {@link OutOfMemoryError} may be repeated.
+     * Receives the events of a mailbox. All but the last two run on its event thread, and must not block. A call that meets a
+     * {@linkplain FullHeap full heap} is repeated.
      */
     interface Listener {
         /** Called once, before any other method. */
@@ -57,6 +57,9 @@ public interface Mailbox extends AutoCloseable {
          * @param incarnation the member's {@link Member#incarnation}
          */
         default void onExit(final long incarnation) {}
+
+        /** Called before such a repetition. It must not allocate. */
+        default void onFullHeap(final Error error) {}
 
         /** Called if another method has thrown anything else, before the mailbox ends. */
         default void onFailure(final Throwable failure) {}

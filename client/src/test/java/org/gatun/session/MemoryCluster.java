@@ -443,7 +443,11 @@ public final class MemoryCluster {
 
         @Override
         public int peekEvent(final int timeoutMs) {
-            if (timeoutMs > 0) {
+            final boolean hasEvents;
+            synchronized (MemoryCluster.this) {
+                hasEvents = !events.isEmpty();
+            }
+            if (timeoutMs > 0 && !hasEvents) {
                 engine.await(timeoutMs);
             }
             synchronized (MemoryCluster.this) {
@@ -516,6 +520,8 @@ public final class MemoryCluster {
     }
 
     private final class Quorum extends FakeConnection {
+        private static final int TRACK_CURRENT = 1;
+
         private boolean isTracker;
 
         Quorum(final Engine engine) {
@@ -531,6 +537,7 @@ public final class MemoryCluster {
             isTracker = id == QuorumMessages.TRACK_START;
             ringChanged();
             votesCounted();
+            isTracker = isTracker && Marshal.getInt(request, QuorumMessages.ARGUMENT) != TRACK_CURRENT;
         }
 
         @Override

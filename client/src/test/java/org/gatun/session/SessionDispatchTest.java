@@ -1,6 +1,7 @@
 package org.gatun.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
@@ -246,5 +248,47 @@ class SessionDispatchTest extends SessionTestBase {
         assertEquals(
                 List.of(IllegalStateException.class, IllegalStateException.class, List.of("[1] +[1] -[]"), "h", true),
                 seen);
+    }
+
+    @Test
+    void shouldRunNoListenerOnAnotherThreadThanThePollingOne() {
+        final RecordingListener first = new RecordingListener();
+        final RecordingListener second = new RecordingListener();
+        final List<QuorumState> states = new ArrayList<>();
+        try (Gatun gatun = polled(engine1)) {
+            final Group group = gatun.join("g", first);
+            pollAll(gatun);
+            first.take();
+            group.send("a");
+            CompletableFuture.runAsync(
+                            () -> {
+                                assertTrue(gatun.quorum().state().isQuorate());
+                                assertFalse(gatun.quorum().await(_ -> false, Duration.ofMillis(5)));
+                                gatun.quorum().watch(states::add);
+                                gatun.join("h", second).send("b");
+                            },
+                            Thread::startVirtualThread)
+                    .join();
+            assertEquals(
+                    List.of(),
+                    Stream.of(first.all, second.all, states)
+                            .flatMap(List::stream)
+                            .toList());
+
+            pollAll(gatun);
+            assertEquals(List.of("1: a"), first.take());
+            assertEquals(List.of("[1] +[1] -[]", "1: b"), second.take());
+            assertEquals(1, states.size());
+        }
+    }
+
+    @Test
+    void shouldDeliverNoMessageInsideAJoin() {
+        final RecordingListener first = new RecordingListener();
+        try (Gatun gatun = polled(engine1)) {
+            gatun.join("g", first).send("a");
+            gatun.join("h", new RecordingListener());
+            assertEquals(List.of("[1] +[1] -[]"), first.take());
+        }
     }
 }

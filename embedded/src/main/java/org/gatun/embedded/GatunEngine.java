@@ -20,15 +20,14 @@ import org.gatun.ipc.api.ClientEndpoint;
  * ({@code org.gatun.engine.TOTEM}, {@code org.gatun.engine.CPG} …). It never exits the process or changes its priority, signal handling or memory
  * settings. It starts one small companion process, which tells the other nodes if this one is killed.
  *
- * <p>If the engine is still open when the JVM shuts down, as after SIGTERM or {@link System#exit}, it leaves the ring once all
- * shutdown hooks have finished. Before that, each store of the process stops its jobs, and releases its locks. Thread-safe.
+ * <p>If the engine is still open when the JVM shuts down, as after SIGTERM or {@link System#exit}, a shutdown hook stops the jobs of its
+ * stores, releases their locks, and leaves the ring; see {@link GatunEngineBuilder#withoutShutdownHook}. Thread-safe.
  */
 public final class GatunEngine implements AutoCloseable {
     private final EmbeddedEngine engine;
 
     GatunEngine(final EmbeddedEngine engine) {
         this.engine = engine;
-        EngineShutdownHook.register(engine);
     }
 
     /** Returns a builder for configuring the cluster and choosing the local node. */

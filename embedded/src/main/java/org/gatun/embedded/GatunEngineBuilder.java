@@ -63,6 +63,7 @@ public final class GatunEngineBuilder {
     private int self;
     private int port = 5405;
     private byte @Nullable [] key;
+    private boolean hasShutdownHook = true;
     private boolean servesLocalClients;
 
     GatunEngineBuilder() {
@@ -146,6 +147,15 @@ public final class GatunEngineBuilder {
         calledMethods.add("key");
         settings.putIfAbsent("totem.crypto_cipher", "aes256");
         settings.putIfAbsent("totem.crypto_hash", "sha256");
+        return this;
+    }
+
+    /**
+     * Leaves the engine open when the JVM shuts down. The JVM runs all hooks at once, so this is for a program whose own hook, or whose
+     * framework, still uses the cluster then. It must close its stores, connections and servers, and last the engine.
+     */
+    public GatunEngineBuilder withoutShutdownHook() {
+        hasShutdownHook = false;
         return this;
     }
 
@@ -258,8 +268,12 @@ public final class GatunEngineBuilder {
                     "start engine: neither node(…) nor configuration(…) was called", CsError.INVALID_PARAM);
         }
         try {
-            return new GatunEngine(EmbeddedEngine.start(
-                    source(), resolver, self, file != null || stateDirectory != null, servesLocalClients));
+            final EmbeddedEngine engine = EmbeddedEngine.start(
+                    source(), resolver, self, file != null || stateDirectory != null, servesLocalClients);
+            if (hasShutdownHook) {
+                EngineShutdownHook.register(engine);
+            }
+            return new GatunEngine(engine);
         } catch (final ConfigurationException e) {
             throw new GatunException("start engine: " + e.getMessage(), CsError.INVALID_PARAM, e);
         } catch (final ServiceStartException | TransportFailedException | LinuxException | IpcException e) {

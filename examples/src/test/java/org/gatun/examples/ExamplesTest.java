@@ -111,6 +111,19 @@ class ExamplesTest {
     }
 
     @Test
+    void shouldGiveALateSequencerTheNextNumber() {
+        start(Sequencer::main, 1);
+        line(1);
+        start(Sequencer::main, 2);
+        cluster.await(() -> lines.stream().anyMatch(line -> line.node() == 2));
+        final Line late =
+                lines.stream().filter(line -> line.node() == 2).findFirst().orElseThrow();
+        assertTrue(late.number() > 2, lines::toString);
+        cluster.await(() ->
+                lines.stream().anyMatch(line -> line.node() == 1 && line.text().equals(late.text())));
+    }
+
+    @Test
     void shouldKeepCountThroughRollingRestart() {
         start(Counter::main, 1, 2, 3);
         cluster.await(() -> lines.stream().map(Line::node).distinct().count() == 3);

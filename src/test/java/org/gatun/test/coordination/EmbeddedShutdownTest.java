@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Constructor;
 import java.net.DatagramSocket;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +23,9 @@ import org.gatun.coordination.LockGrant;
 import org.gatun.coordination.Store;
 import org.gatun.coordination.StoreServer;
 import org.gatun.embedded.GatunEngine;
+import org.gatun.embedded.GatunEngineBuilder;
 import org.gatun.test.engines.JavaPrograms;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,19 +37,24 @@ class EmbeddedShutdownTest {
     @TempDir
     Path directory;
 
-    private Process start(final String mode) throws IOException {
-        final int port;
+    private static int freePort() {
         try (DatagramSocket socket = new DatagramSocket()) {
-            port = socket.getLocalPort();
+            return socket.getLocalPort();
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
+
+    private Process start(final String mode) throws IOException {
+        final int port = freePort();
         return new ProcessBuilder(JavaPrograms.command(Program.class, mode, "" + port, directory.toString()))
                 .redirectErrorStream(true)
                 .start();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"signal", "exit", "polling job"})
-    void shouldLeaveAfterTheHooksAndReleaseAfterTheHolders(final String mode) throws Exception {
+    @ValueSource(strings = {"signal", "exit", "polling job", "own hook"})
+    void shouldLeaveAfterTheJobsAndHoldersHaveStopped(final String mode) throws Exception {
         final Process process = start(mode);
         final List<String> events = new ArrayList<>();
         try {
@@ -58,15 +69,10 @@ class EmbeddedShutdownTest {
         } finally {
             process.destroyForcibly().waitFor();
         }
-        assertEquals(
-                List.of(
-                        "> locks: 0",
-                        "> leading",
-                        "> the hook has written",
-                        "> the job stops",
-                        "> the holder stops",
-                        "> the engine has left"),
-                events);
+        final List<String> stops = mode.equals("own hook")
+                ? List.of("> the hook has written", "> the job stops")
+                : List.of("> the job stops", "> the holder stops");
+        assertEquals(List.of("> locks: 0", "> leading", stops.get(0), stops.get(1), "> the engine has left"), events);
 
         // The lease is too long to have expired.
         final Process next = start("signal");
@@ -82,19 +88,57 @@ class EmbeddedShutdownTest {
         }
     }
 
-    /** A node with a job, a plain lock, and a slow shutdown hook. The arguments are the mode, the port and the directory. */
+    @Test
+    void shouldExitWithEnginesInTwoClassLoaders() throws Exception {
+        final Process process = new ProcessBuilder(JavaPrograms.command(TwoApplications.class))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            assertEquals(0, process.waitFor());
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Loads the library twice, as two web applications do. */
+    static final class TwoApplications implements Runnable {
+        /** Called by reflection. */
+        public TwoApplications() {}
+
+        @Override
+        public void run() {
+            GatunEngine.builder().node(1, "127.0.0.1").port(freePort()).start();
+        }
+
+        public static void main(final String[] arguments) throws Exception {
+            final List<URL> path = new ArrayList<>();
+            for (final String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+                path.add(Path.of(entry).toUri().toURL());
+            }
+            for (int copy = 0; copy < 2; copy++) {
+                final ClassLoader loader =
+                        new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+                final Constructor<?> constructor =
+                        loader.loadClass(TwoApplications.class.getName()).getConstructor();
+                constructor.setAccessible(true);
+                ((Runnable) constructor.newInstance()).run();
+            }
+            System.exit(0);
+        }
+    }
+
+    /** A node with a job, a plain lock, and perhaps a shutdown hook of its own. The arguments are the mode, the port and the directory. */
     static final class Program {
         private static final Duration WORK = Duration.ofMillis(300);
-
-        private static final int HOOKS = 8;
 
         private Program() {}
 
         public static void main(final String[] arguments) throws Exception {
-            final GatunEngine engine = GatunEngine.builder()
-                    .node(1, "127.0.0.1")
-                    .port(Integer.parseInt(arguments[1]))
-                    .start();
+            final boolean hasOwnHook = arguments[0].equals("own hook");
+            final GatunEngineBuilder builder =
+                    GatunEngine.builder().node(1, "127.0.0.1").port(Integer.parseInt(arguments[1]));
+            final GatunEngine engine = (hasOwnHook ? builder.withoutShutdownHook() : builder).start();
             engine.terminated().thenRun(() -> System.out.println("> the engine has left"));
             final Gatun gatun = engine.connect();
             final Path state = Path.of(arguments[2], "store");
@@ -102,20 +146,22 @@ class EmbeddedShutdownTest {
                     .create();
             final Store store = Store.open(gatun, "jobs");
             System.out.println("> locks: " + store.admin().locks().size());
-            Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> {
-                new File(arguments[2], "absent").deleteOnExit();
-                work("> the hook has written", () -> store.put("last", new byte[1]));
-            }));
-            // The order of hooks is arbitrary, so with several, some come before the engine's and some after it.
-            for (int i = 0; i < HOOKS; i++) {
-                Runtime.getRuntime()
-                        .addShutdownHook(Thread.ofPlatform().unstarted(() -> store.put("early", new byte[1])));
-            }
             final LockGrant plain = store.lock("plain").acquire();
-            plain.whenLost().thenRun(() -> {
-                work("> the holder stops", () -> {});
-                plain.close();
-            });
+            if (hasOwnHook) {
+                Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> {
+                    work("> the hook has written", () -> store.put("last", new byte[1]));
+                    plain.close();
+                    store.close();
+                    gatun.close();
+                    engine.close();
+                }));
+                Thread.currentThread().setUncaughtExceptionHandler((_, _) -> {});
+            } else {
+                plain.whenLost().thenRun(() -> {
+                    work("> the holder stops", () -> {});
+                    plain.close();
+                });
+            }
             store.election("job").run(grant -> {
                 System.out.println("> leading");
                 if (arguments[0].equals("exit")) {
@@ -132,7 +178,7 @@ class EmbeddedShutdownTest {
                 try {
                     new CountDownLatch(1).await();
                 } catch (final InterruptedException e) {
-                    work("> the job stops", new File(arguments[2], "absent")::deleteOnExit);
+                    work("> the job stops", () -> {});
                 }
             });
         }

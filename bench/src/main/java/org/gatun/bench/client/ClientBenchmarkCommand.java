@@ -38,6 +38,7 @@ public final class ClientBenchmarkCommand implements Callable<Integer> {
             new Row("CpgBenchmark.busyPolling", LocalEngine.SPINNING_DAEMON),
             new Row("CpgBenchmark.claimAndCommit", LocalEngine.SPINNING_DAEMON),
             new Row("GroupBenchmark.busyPolling", LocalEngine.SPINNING_DAEMON),
+            new Row("GroupBenchmark.claimAndCommit", LocalEngine.SPINNING_DAEMON),
             new Row("AeronBenchmark.busyPolling", null),
             new Row("CpgBenchmark.blocking", LocalEngine.DAEMON),
             new Row("CpgBenchmark.blocking", LocalEngine.COROSYNC),

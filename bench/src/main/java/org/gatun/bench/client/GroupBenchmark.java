@@ -2,10 +2,13 @@ package org.gatun.bench.client;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.time.Duration;
+import org.gatun.Claim;
 import org.gatun.Gatun;
 import org.gatun.Group;
 import org.gatun.SegmentListener;
+import org.gatun.SendStatus;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
@@ -47,9 +50,28 @@ public class GroupBenchmark extends OwnDeliveryBenchmark {
         sendAndPoll(Duration.ZERO);
     }
 
+    @Benchmark
+    public void claimAndCommit() {
+        SendStatus status;
+        do {
+            try (Claim claim = group.tryClaim(LENGTH)) {
+                status = claim.status();
+                if (status == SendStatus.OK) {
+                    claim.segment().set(ValueLayout.JAVA_LONG_UNALIGNED, claim.offset(), 1);
+                    status = claim.commit();
+                }
+            }
+        } while (status != SendStatus.OK);
+        pollUntilDelivered(Duration.ZERO);
+    }
+
     private void sendAndPoll(final Duration timeout) {
-        isDelivered = false;
         group.send(message, 0, LENGTH);
+        pollUntilDelivered(timeout);
+    }
+
+    private void pollUntilDelivered(final Duration timeout) {
+        isDelivered = false;
         while (!isDelivered) {
             gatun.poll(timeout);
         }

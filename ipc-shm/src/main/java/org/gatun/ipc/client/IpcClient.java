@@ -225,7 +225,10 @@ public final class IpcClient implements AutoCloseable {
             if (offset < 0) {
                 return checkBroken((int) offset);
             }
-            if (claimArena == null) {
+            if (!channels.requestSegment().isNative()) {
+                // The test kit has a new array for each request.
+                claimSegment = channels.requestSegment();
+            } else if (claimArena == null) {
                 claimArena = Arena.ofShared();
                 claimSegment = channels.requestSegment().reinterpret(claimArena, null);
             }

@@ -138,6 +138,11 @@ public final class CpgMessages {
 
     public static final int ENABLE_MAGIC = 16;
     public static final int ENABLE_LENGTH = 24;
+    /** The offset in the response of the u32 {@link #EXTENSIONS_VERSION}. */
+    public static final int ENABLE_RESPONSE_VERSION = 32;
+    /** The version of the requests and events of datagrams and mailboxes. A client refuses an engine that has another. */
+    public static final int EXTENSIONS_VERSION = 0;
+
     public static final int ENABLE_RESPONSE_LENGTH = 40;
     public static final int DATAGRAM_TARGET = 16;
     public static final int DATAGRAM_LENGTH = 20;

@@ -18,9 +18,9 @@ import org.gatun.StateMachine;
 import org.gatun.replica.apply.DeduplicationTable.Result;
 import org.gatun.replica.apply.DeduplicationTable.Results;
 import org.gatun.replica.port.ReplicaFailure;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.wire.Batch;
 import org.gatun.replica.wire.LogEntry;
+import org.gatun.spi.Snapshot;
 
 /** The state machine, and what is replicated with it. Confined to the applier thread, except where noted. */
 public final class Applier {

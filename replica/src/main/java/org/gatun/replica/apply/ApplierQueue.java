@@ -15,10 +15,10 @@ import org.gatun.replica.apply.DeduplicationTable.Result;
 import org.gatun.replica.apply.DeduplicationTable.Results;
 import org.gatun.replica.port.ReplicaHost;
 import org.gatun.replica.port.ReplicaHost.Worker;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.wire.Batch;
 import org.gatun.replica.wire.LogEntry;
 import org.gatun.replica.wire.LogTail;
+import org.gatun.spi.Snapshot;
 
 /**
  * Passes work to the {@link Applier}, and its output back. The applier does the work in order, so the protocol proceeds

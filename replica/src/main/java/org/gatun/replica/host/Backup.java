@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.gatun.StateMachine;
-import org.gatun.replica.port.Snapshot;
+import org.gatun.spi.Snapshot;
 
 /** Writes backup files: a state machine's snapshot in the gzip format, whose checksum reveals damage. Stateless. */
 final class Backup {

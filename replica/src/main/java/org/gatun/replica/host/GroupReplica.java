@@ -33,13 +33,13 @@ import org.gatun.replica.log.LogClock;
 import org.gatun.replica.log.ReplicaContext;
 import org.gatun.replica.log.ReplicatedLog;
 import org.gatun.replica.port.Disk;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.protocol.Decision.Outcome;
 import org.gatun.replica.protocol.ReplicaCore;
 import org.gatun.replica.wire.VoterSet;
 import org.gatun.spi.DatagramGroup;
 import org.gatun.spi.DatagramListener;
 import org.gatun.spi.DiskGate;
+import org.gatun.spi.Snapshot;
 
 /**
  * A {@link Replica} that runs the replication protocol over a process group. Any thread may run an event of the core,

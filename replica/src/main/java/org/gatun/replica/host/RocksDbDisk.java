@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.gatun.replica.port.Disk;
-import org.gatun.replica.port.Snapshot;
+import org.gatun.spi.Snapshot;
 import org.gatun.spi.DiskGate;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.NativeLibraryLoader;

@@ -17,11 +17,11 @@ import org.gatun.replica.apply.ApplierQueue;
 import org.gatun.replica.port.Disk;
 import org.gatun.replica.port.ReplicaHost;
 import org.gatun.replica.port.ReplicaHost.Worker;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.wire.LogEntry;
 import org.gatun.replica.wire.LogPosition;
 import org.gatun.replica.wire.LogPrefix;
 import org.gatun.replica.wire.LogTail;
+import org.gatun.spi.Snapshot;
 
 /**
  * Keeps a replica's position, snapshot and later entries on a {@link Disk}.

@@ -3,9 +3,9 @@ package org.gatun.replica.log;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.wire.LogEntry;
 import org.gatun.replica.wire.LogPrefix;
+import org.gatun.spi.Snapshot;
 
 /**
  * Receives the changes to a {@link ReplicatedLog}. The default methods are those of a replica in memory, which keeps

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.gatun.replica.apply.Applier;
 import org.gatun.replica.apply.ApplierQueue;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.wire.LogEntry;
 import org.gatun.replica.wire.LogPrefix;
 import org.gatun.replica.wire.LogTail;
+import org.gatun.spi.Snapshot;
 
 /**
  * One replica's copy of the log. Committed entries go to the state machine, and all changes to the store. The latest

@@ -1,6 +1,7 @@
 package org.gatun.replica.port;
 
 import java.io.IOException;
+import org.gatun.spi.Snapshot;
 
 /**
  * A replica's directory: an embedded store whose keys are sorted as unsigned bytes, and files for snapshots. Ranges

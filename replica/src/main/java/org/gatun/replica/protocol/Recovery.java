@@ -1,8 +1,8 @@
 package org.gatun.replica.protocol;
 
 import org.gatun.replica.log.ReplicatedLog;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.protocol.Decision.Outcome;
+import org.gatun.spi.Snapshot;
 
 /**
  * The application's choice of how to begin a new state.

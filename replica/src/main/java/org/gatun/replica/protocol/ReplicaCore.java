@@ -27,7 +27,6 @@ import org.gatun.replica.log.Refusal;
 import org.gatun.replica.log.ReplicaContext;
 import org.gatun.replica.port.ReplicaFailure;
 import org.gatun.replica.port.ReplicaHost;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.protocol.Decision.Outcome;
 import org.gatun.replica.protocol.ReplicaState.Blocked;
 import org.gatun.replica.protocol.ReplicaState.Decided;
@@ -45,6 +44,7 @@ import org.gatun.replica.wire.LogPrefix;
 import org.gatun.replica.wire.LogTail;
 import org.gatun.replica.wire.ReplicaMessages;
 import org.gatun.replica.wire.VoterSet;
+import org.gatun.spi.Snapshot;
 
 /**
  * The replication protocol as a deterministic state machine without threads or timers: it consumes views and messages,

@@ -18,11 +18,11 @@ import org.gatun.Member;
 import org.gatun.replica.log.Refusal;
 import org.gatun.replica.log.ReplicaContext;
 import org.gatun.replica.port.ReplicaHost.Worker;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.wire.Epoch;
 import org.gatun.replica.wire.LogPrefix;
 import org.gatun.replica.wire.LogTail;
 import org.gatun.replica.wire.ReplicaMessages;
+import org.gatun.spi.Snapshot;
 
 /**
  * Fetches the content of one {@link TransferSource} in datagrams. The engine drops an excess of them, so the number of

@@ -10,13 +10,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.gatun.replica.log.ReplicaContext;
 import org.gatun.replica.port.ReplicaHost.Worker;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.wire.Epoch;
 import org.gatun.replica.wire.LogEntry;
 import org.gatun.replica.wire.LogPosition;
 import org.gatun.replica.wire.LogPrefix;
 import org.gatun.replica.wire.LogTail;
 import org.gatun.replica.wire.ReplicaMessages;
+import org.gatun.spi.Snapshot;
 
 /**
  * Serves one replica that catches up: with the entries that it lacks or, if the log no longer has them, with a snapshot.

@@ -10,10 +10,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.gatun.Member;
 import org.gatun.replica.log.ReplicaContext;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.wire.Epoch;
 import org.gatun.replica.wire.LogPosition;
 import org.gatun.replica.wire.LogTail;
+import org.gatun.spi.Snapshot;
 
 /** The transfers that follow one decision: those that this replica serves, and its own. Confined to events. */
 public final class Transfers {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.gatun.replica.port.Disk;
-import org.gatun.replica.port.Snapshot;
+import org.gatun.spi.Snapshot;
 
 /** A store that outlives its processes, and can fail between a write and its sync. Not thread-safe. */
 final class SimulatedDisk implements Disk {

@@ -34,10 +34,10 @@ import org.gatun.replica.log.ReplicaContext;
 import org.gatun.replica.log.ReplicatedLog;
 import org.gatun.replica.port.ReplicaFailure;
 import org.gatun.replica.port.ReplicaHost;
-import org.gatun.replica.port.Snapshot;
 import org.gatun.replica.protocol.Decision.Outcome;
 import org.gatun.replica.wire.ReplicaMessages;
 import org.gatun.spi.DatagramGroup;
+import org.gatun.spi.Snapshot;
 
 /**
  * A simulated process group that can be partitioned, with the guarantees of a {@link org.gatun.spi.DatagramListener}: of

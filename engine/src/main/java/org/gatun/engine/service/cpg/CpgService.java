@@ -44,6 +44,7 @@ public final class CpgService extends Service {
     private final CpgIterations iterations = new CpgIterations(groups);
     private final DeliveryLatencySampler times = new DeliveryLatencySampler();
     private final MessageWriter writer = new MessageWriter();
+    private final RateLimiter wrongVersion = new RateLimiter();
     private final RateLimiter notJoined = new RateLimiter();
     private final RateLimiter wrongLength = new RateLimiter();
     private final RateLimiter queueFull = new RateLimiter();
@@ -315,7 +316,13 @@ public final class CpgService extends Service {
     }
 
     private void sendToMailbox(final ClientSession session, final MessageReader request) {
-        if (!mailboxes.send(connection(session), request)) {
+        if (request.getLong(MailboxMessages.SEND_INCARNATION) == 0) {
+            warn(
+                    wrongVersion,
+                    "A store's client has an older protocol than this engine, and gets no reply. Upgrade its jars: pid={}, length={}",
+                    session,
+                    request.length());
+        } else if (!mailboxes.send(connection(session), request)) {
             warnQueueFull(session, request.length() - MailboxMessages.SEND_DATA);
         }
     }
@@ -367,8 +374,11 @@ public final class CpgService extends Service {
                 && request.getLong(CpgMessages.ENABLE_MAGIC) == CpgMessages.DATAGRAMS_MAGIC;
         connection(session).hasDatagrams |= enables;
         writer.begin(enables ? CpgMessages.ENABLE_RESPONSE_LENGTH : CpgMessages.LOCAL_GET_RESPONSE_LENGTH)
-                .putInt(CpgMessages.LOCAL_GET_NODE_ID, context.localNodeId())
-                .reply(session, CpgMessages.LOCAL_GET_RESPONSE, CsError.OK);
+                .putInt(CpgMessages.LOCAL_GET_NODE_ID, context.localNodeId());
+        if (enables) {
+            writer.putInt(CpgMessages.ENABLE_RESPONSE_VERSION, CpgMessages.EXTENSIONS_VERSION);
+        }
+        writer.reply(session, CpgMessages.LOCAL_GET_RESPONSE, CsError.OK);
     }
 
     private void finalise(final ClientSession session) {

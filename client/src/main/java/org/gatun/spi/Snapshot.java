@@ -1,4 +1,4 @@
-package org.gatun.replica.port;
+package org.gatun.spi;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -9,10 +9,12 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.gatun.GatunException;
 import org.gatun.ipc.api.CsError;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A serialized state of any size, of which at most one MiB is on the heap. The rest is in an unlinked temporary file
@@ -37,10 +39,11 @@ public final class Snapshot implements AutoCloseable {
     private byte[] head = new byte[0];
     private int headLength;
     /** Not a channel, which an interrupt of the calling thread would close. */
-    private RandomAccessFile tail;
+    private @Nullable RandomAccessFile tail;
 
     private long length;
     private int references = 1;
+    private boolean isSynced = true;
 
     /** Creates an empty snapshot, whose file will be in the given directory. */
     public Snapshot(final Path directory) {
@@ -49,18 +52,28 @@ public final class Snapshot implements AutoCloseable {
 
     /** Creates a snapshot, which the caller must close. */
     public static Snapshot of(final Path directory, final Source source) throws IOException {
-        final Snapshot snapshot = new Snapshot(directory);
+        return new Snapshot(directory).fill(source);
+    }
+
+    /** Makes the writer never wait for the disk, and returns this snapshot. */
+    public Snapshot withoutSyncs() {
+        isSynced = false;
+        return this;
+    }
+
+    /** Appends a whole content and returns this snapshot, or else closes it. */
+    public Snapshot fill(final Source source) throws IOException {
         try {
-            final Appender appender = snapshot.new Appender();
+            final Appender appender = new Appender();
             final OutputStream out = new BufferedOutputStream(appender, BUFFER_BYTES);
             source.writeTo(out);
             out.flush();
             if (appender.failure != null) {
                 throw appender.failure;
             }
-            return snapshot;
+            return this;
         } catch (final IOException | RuntimeException | Error e) {
-            snapshot.close();
+            close();
             throw e;
         }
     }
@@ -76,7 +89,7 @@ public final class Snapshot implements AutoCloseable {
 
     /** Opens a file as a snapshot, which the caller must close. It stays valid if the file is deleted. */
     public static Snapshot ofFile(final Path file) throws IOException {
-        try (Snapshot snapshot = new Snapshot(null)) {
+        try (Snapshot snapshot = new Snapshot(file.resolveSibling(""))) {
             snapshot.tail = new RandomAccessFile(file.toFile(), "r");
             snapshot.length = snapshot.tail.length();
             snapshot.open().transferTo(new CheckedOutputStream(OutputStream.nullOutputStream(), snapshot.checksum));
@@ -105,8 +118,11 @@ public final class Snapshot implements AutoCloseable {
             if (tail == null) {
                 tail = openTemporaryFile(directory);
             }
-            tail.write(bytes, offset + onHeap, count - onHeap);
-            if ((length + count) / BYTES_PER_SYNC > length / BYTES_PER_SYNC) {
+            // A write copies its bytes to native memory first, which for a long one is slower than the write itself.
+            for (int done = onHeap; done < count; done += BUFFER_BYTES) {
+                tail.write(bytes, offset + done, Math.min(BUFFER_BYTES, count - done));
+            }
+            if (isSynced && (length + count) / BYTES_PER_SYNC > length / BYTES_PER_SYNC) {
                 tail.getFD().sync();
             }
         }
@@ -159,7 +175,7 @@ public final class Snapshot implements AutoCloseable {
 
     private final class Appender extends OutputStream {
         /** A failed write, which the source may have hidden, as a {@link java.io.PrintStream} does. */
-        private IOException failure;
+        private @Nullable IOException failure;
 
         @Override
         public void write(final int b) throws IOException {
@@ -200,8 +216,9 @@ public final class Snapshot implements AutoCloseable {
                 System.arraycopy(head, (int) position, bytes, offset, read);
             } else {
                 synchronized (filePointer) {
-                    tail.seek(position - headLength);
-                    read = tail.read(bytes, offset, count);
+                    final RandomAccessFile file = Objects.requireNonNull(tail);
+                    file.seek(position - headLength);
+                    read = file.read(bytes, offset, count);
                 }
             }
             position += Math.max(read, 0);

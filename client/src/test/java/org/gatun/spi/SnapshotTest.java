@@ -1,4 +1,4 @@
-package org.gatun.replica.port;
+package org.gatun.spi;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
