@@ -9,14 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.gatun.replica.port.Disk;
-import org.gatun.spi.Snapshot;
 import org.gatun.spi.DiskGate;
+import org.gatun.spi.Snapshot;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Status;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -27,6 +28,9 @@ import org.rocksdb.WriteOptions;
  * <p>RocksDB cannot tell a truncated or missing file from a write that a crash has interrupted, and then opens an
  * earlier state. To detect that, the sequence number of each commit is written to a file of its own. That write follows
  * the commit and is not synced, so the number is never ahead of an intact database.
+ *
+ * <p>A power cut can also leave the last write with its length but not its content. The write-ahead log is then read up to the damage,
+ * but only if neither that number nor an intact later record shows that the damaged write was completed.
  */
 final class RocksDbDisk implements Disk {
     /** RocksDB reserves about this much disk space for each write-ahead log, and twice as much memory. */
@@ -83,16 +87,43 @@ final class RocksDbDisk implements Disk {
     }
 
     private static Disk open(final Path directory, final DiskGate gate, final Mode mode) throws IOException {
-        // The default recovery mode drops everything after a damaged record, although it may have been voted for.
+        try {
+            return open(directory, gate, mode, WALRecoveryMode.TolerateCorruptedTailRecords);
+        } catch (final RocksDBException e) {
+            try {
+                final boolean isCorrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
+                if (isCorrupt && hasOnlyATornWrite(directory)) {
+                    return open(directory, gate, mode, WALRecoveryMode.PointInTimeRecovery);
+                }
+            } catch (final RocksDBException again) {
+                e.addSuppressed(again);
+            }
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Changes no file, because a recovery would delete whatever follows the damage. */
+    private static boolean hasOnlyATornWrite(final Path directory) throws IOException, RocksDBException {
+        try (RocksDbDisk before = open(directory, () -> {}, Mode.READ_ONLY, WALRecoveryMode.PointInTimeRecovery);
+                RocksDbDisk beyond =
+                        open(directory, () -> {}, Mode.READ_ONLY, WALRecoveryMode.SkipAnyCorruptedRecords)) {
+            return before.lastCommit.length() == Long.BYTES
+                    && before.database.getLatestSequenceNumber() == beyond.database.getLatestSequenceNumber();
+        }
+    }
+
+    private static RocksDbDisk open(
+            final Path directory, final DiskGate gate, final Mode mode, final WALRecoveryMode recovery)
+            throws IOException, RocksDBException {
+        final RandomAccessFile lastCommit =
+                new RandomAccessFile(directory.resolve("LAST_COMMIT").toFile(), mode == Mode.READ_WRITE ? "rw" : "r");
         final Options options = new Options()
                 .setCreateIfMissing(mode == Mode.READ_WRITE)
-                .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
+                .setWalRecoveryMode(recovery)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(INFO_LOG_BYTES)
                 .setKeepLogFileNum(2);
-        final RandomAccessFile lastCommit =
-                new RandomAccessFile(directory.resolve("LAST_COMMIT").toFile(), mode == Mode.READ_WRITE ? "rw" : "r");
         final RocksDbDisk store;
         try {
             final RocksDB database = mode == Mode.READ_WRITE
@@ -102,13 +133,26 @@ final class RocksDbDisk implements Disk {
         } catch (final RocksDBException e) {
             options.close();
             lastCommit.close();
-            throw new IOException(e.getMessage(), e);
+            throw e;
         }
-        if (lastCommit.length() == Long.BYTES && lastCommit.readLong() > store.database.getLatestSequenceNumber()) {
+        try {
+            store.checkLastCommit();
+            return store;
+        } catch (final IOException e) {
             store.close();
+            throw e;
+        }
+    }
+
+    private void checkLastCommit() throws IOException {
+        if (lastCommit.length() == Long.BYTES && lastCommit.readLong() > database.getLatestSequenceNumber()) {
             throw new IOException("it is damaged: its last writes are missing");
         }
-        return store;
+        if (lastCommit.length() == 0 && mode == Mode.READ_WRITE) {
+            // The file must survive the first power cut.
+            lastCommit.write(new byte[Long.BYTES]);
+            lastCommit.getFD().sync();
+        }
     }
 
     /** By default, RocksDB unpacks its library under a new name in {@code java.io.tmpdir}, where a crash leaves it. */
