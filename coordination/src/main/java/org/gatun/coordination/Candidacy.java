@@ -9,6 +9,7 @@ import org.gatun.coordination.client.JobThreads;
 import org.gatun.coordination.client.StoreClient;
 import org.gatun.coordination.wire.StoreLog;
 import org.gatun.ipc.api.CsError;
+import org.gatun.spi.FullHeap;
 import org.jspecify.annotations.Nullable;
 
 /** A process's part in an election that runs in the background; see {@link LeaderElection#start}. Thread-safe. */
@@ -48,13 +49,9 @@ public final class Candidacy implements AutoCloseable {
         while (true) {
             try {
                 runOnce(election, job);
-            } catch (final OutOfMemoryError e) {
-                // The heap may have space again at the next attempt.
-            }
-            try {
                 Thread.sleep(RETRY_INTERVAL);
-            } catch (final OutOfMemoryError e) {
-                // The next attempt only comes earlier.
+            } catch (final Error e) {
+                FullHeap.awaitSpace(e);
             }
         }
     }

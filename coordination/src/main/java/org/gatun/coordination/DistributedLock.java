@@ -5,10 +5,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.gatun.Member;
 import org.gatun.coordination.client.ClientSession;
 import org.gatun.coordination.client.LockRequest;
-import org.gatun.coordination.client.StoreClient;
+import org.gatun.coordination.wire.KeyValue;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.Request;
 import org.gatun.coordination.wire.Request.Op;
@@ -29,12 +30,14 @@ public final class DistributedLock {
     /** The time that a request has for its commit, even if it does not wait for a holder. */
     private static final long MIN_CALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
+    final String prefix;
     private final Store store;
-    private final String prefix;
+    private final Request holderQuery;
 
     DistributedLock(final Store store, final String name) {
         this.store = store;
         prefix = ReservedKeys.queue(name);
+        holderQuery = new Request(Op.HOLDER, prefix, 0);
     }
 
     /** Waits for the lock like {@link #tryAcquire}, without a timeout. */
@@ -43,7 +46,8 @@ public final class DistributedLock {
     }
 
     /**
-     * Waits for the lock. After a timeout or an interrupt, the request leaves the queue.
+     * Waits for the lock. After a timeout or an interrupt, the request leaves the queue. The lock is refused only while another
+     * process has it, and without a timeout the request then does not queue.
      *
      * @param timeout how long to wait for other holders. The store itself gets the first second to commit the request, and
      *     a second to remove it
@@ -52,6 +56,12 @@ public final class DistributedLock {
      *     or if it is closed or its state is lost
      */
     public Optional<LockGrant> tryAcquire(final Duration timeout) throws InterruptedException {
+        return tryAcquire(timeout, _ -> {});
+    }
+
+    /** Also runs an action with the grant. If that throws, the lock is released. */
+    Optional<LockGrant> tryAcquire(final Duration timeout, final Consumer<LockGrant> onGrant)
+            throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -60,35 +70,41 @@ public final class DistributedLock {
         while (true) {
             final ClientSession session = store.client.lockSession();
             try {
-                return tryAcquire(session, startNs, timeoutNs);
+                return tryAcquire(session, startNs, timeoutNs, onGrant);
             } catch (final SessionEndedException e) {
                 session.end(e);
             }
         }
     }
 
-    private Optional<LockGrant> tryAcquire(final ClientSession session, final long startNs, final long timeoutNs)
+    private Optional<LockGrant> tryAcquire(
+            final ClientSession session, final long startNs, final long timeoutNs, final Consumer<LockGrant> onGrant)
             throws InterruptedException {
         final LockRequest request = new LockRequest(session, prefix);
         long token = 0;
         try {
-            Reply place = await(session, request.enqueue(), startNs, Math.max(timeoutNs, MIN_CALL_TIMEOUT_NS));
+            if (timeoutNs == 0
+                    && !await(session, store.client.call(holderQuery), startNs, MIN_CALL_TIMEOUT_NS)
+                            .entries()
+                            .isEmpty()) {
+                return Optional.empty();
+            }
+            final Reply place = await(session, request.enqueue(), startNs, Math.max(timeoutNs, MIN_CALL_TIMEOUT_NS));
             token = place.number();
-            while (!place.entries().isEmpty()) {
-                final String previous = place.entries().getFirst().key();
-                place = await(session, store.client.call(Request.await(previous, request.key)), startNs, timeoutNs);
+            if (!awaitTurn(session, request, place, startNs, timeoutNs) && withdraw(session, request)) {
+                return Optional.empty();
             }
             // The replies may be old, so only the lease shows that the request still exists.
             Store.await(session.opened, MIN_CALL_TIMEOUT_NS);
             Store.checkOpen(session);
-            return Optional.of(new LockGrant(store, session, request, token));
+            final LockGrant grant = new LockGrant(store, session, request, token);
+            onGrant.accept(grant);
+            return Optional.of(grant);
         } catch (final TimeoutException e) {
-            final CompletableFuture<?> removed = request.release();
+            final CompletableFuture<?> _ = request.release();
             if (token == 0) {
                 throw store.timedOut();
             }
-            // Otherwise this request could still be ahead of a later one, which would then miss a free lock.
-            StoreClient.awaitQuietly(removed, MIN_CALL_TIMEOUT_NS);
             return Optional.empty();
         } catch (final InterruptedException | RuntimeException | Error e) {
             final CompletableFuture<?> _ = request.release();
@@ -96,12 +112,62 @@ public final class DistributedLock {
         }
     }
 
+    /** Returns whether a request has become the first within the timeout. */
+    private boolean awaitTurn(
+            final ClientSession session,
+            final LockRequest request,
+            final Reply first,
+            final long startNs,
+            final long timeoutNs)
+            throws InterruptedException {
+        try {
+            for (Reply place = first; !place.entries().isEmpty(); ) {
+                final String previous = place.entries().getFirst().key();
+                place = await(session, store.client.call(Request.await(previous, request.key)), startNs, timeoutNs);
+            }
+            return true;
+        } catch (final TimeoutException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Removes a request, unless it is the first by then. So the first request of a queue always gets the lock. Otherwise requests that
+     * are about to leave could refuse each other for ever.
+     *
+     * @return false if the request holds the lock
+     */
+    private boolean withdraw(final ClientSession session, final LockRequest request)
+            throws InterruptedException, TimeoutException {
+        final long startNs = System.nanoTime();
+        while (true) {
+            final String holder =
+                    await(session, store.client.call(holderQuery), startNs, MIN_CALL_TIMEOUT_NS).entries().stream()
+                            .map(KeyValue::key)
+                            .findFirst()
+                            .orElse("");
+            if (holder.equals(request.key)) {
+                return false;
+            }
+            try {
+                final Request deletion = new Request(Op.DELETE, request.key, Request.ANY).guardedBy(holder);
+                await(session, store.client.call(deletion), startNs, MIN_CALL_TIMEOUT_NS);
+                request.onDeleted();
+                return true;
+            } catch (final SessionEndedException e) {
+                // That holder has left, unless the session has really ended.
+                Store.checkOpen(session);
+            }
+        }
+    }
+
+    Reply askHolder() {
+        return store.call(holderQuery);
+    }
+
     /** Returns the process that holds the lock, if any does. */
     public Optional<Member> holder() {
-        return store.call(new Request(Op.HOLDER, prefix, 0)).entries().stream()
-                .findFirst()
-                .map(Entry::new)
-                .flatMap(Entry::owner);
+        return askHolder().entries().stream().findFirst().map(Entry::new).flatMap(Entry::owner);
     }
 
     private static Reply await(

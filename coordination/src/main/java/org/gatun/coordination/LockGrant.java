@@ -26,7 +26,7 @@ public final class LockGrant implements AutoCloseable {
     volatile boolean isResigning;
 
     private final Store store;
-    private final ClientSession session;
+    final ClientSession session;
     private final LockRequest request;
     private final long fencingToken;
     private final AtomicBoolean isClosed = new AtomicBoolean();

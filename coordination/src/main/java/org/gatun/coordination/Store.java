@@ -255,7 +255,7 @@ public final class Store implements AutoCloseable {
 
     /** Returns the election with a name. */
     public LeaderElection election(final String name) {
-        return new LeaderElection(new DistributedLock(this, "election/" + checkKey(name)), client);
+        return new LeaderElection(new DistributedLock(this, "election/" + checkKey(name)), this);
     }
 
     /**
@@ -312,13 +312,19 @@ public final class Store implements AutoCloseable {
             if (call.state() == Future.State.SUCCESS) {
                 result.complete(decoder.apply(call.resultNow()));
             } else if (call.state() == Future.State.FAILED) {
-                final Throwable failure = call.exceptionNow();
-                result.completeExceptionally(
-                        failure instanceof TimeoutException ? timedOut() : withCallerStack(Reply.unwrap(failure)));
+                throw call.exceptionNow() instanceof TimeoutException ? timedOut() : rethrown(call.exceptionNow());
             }
-        } catch (final OutOfMemoryError e) {
+        } catch (final RuntimeException | Error e) {
             result.completeExceptionally(e);
         }
+    }
+
+    /** Returns the exception for the failure of a call, or throws that if it is an error. */
+    private static GatunException rethrown(final Throwable failure) {
+        if (failure instanceof final Error error) {
+            throw error;
+        }
+        return withCallerStack(Reply.unwrap(failure));
     }
 
     /** Waits for the store's timeout, and cancels the future unless it has completed. */
@@ -340,7 +346,7 @@ public final class Store implements AutoCloseable {
         try {
             return future.get(timeoutNs, TimeUnit.NANOSECONDS);
         } catch (final ExecutionException e) {
-            throw withCallerStack(Reply.unwrap(Objects.requireNonNull(e.getCause())));
+            throw rethrown(Objects.requireNonNull(e.getCause()));
         }
     }
 

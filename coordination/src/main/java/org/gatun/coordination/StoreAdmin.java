@@ -131,7 +131,7 @@ public final class StoreAdmin {
         final boolean isBarred = entries.stream().anyMatch(entry -> entry.key().equals(ReservedKeys.BARRIER));
         final List<LockRequest> requests = new ArrayList<>();
         entries.stream()
-                .filter(entry -> !entry.stored.session().isEmpty())
+                .filter(entry -> !entry.stored.session().isEmpty() && !ReservedKeys.isValue(entry.key()))
                 .sorted(Comparator.comparing((Entry entry) -> ReservedKeys.lockOf(entry.key()))
                         .thenComparingLong(Entry::revision))
                 .forEachOrdered(entry -> {

@@ -132,4 +132,35 @@ class DistributedLockTest extends StoreFixture {
         ALL.forEach(cluster::restart);
         assertTrue(openAll()[2].lock("l").tryAcquire(TIMEOUT).orElseThrow().fencingToken() > before.fencingToken());
     }
+
+    /** Nobody releases, so each round must have exactly one grant. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldGrantAContendedLockToOneOfThoseThatCannotWait(final int timeoutMs) throws Exception {
+        final Store[] stores = openAll();
+        for (int round = 0; round < 5; round++) {
+            final LockGrant first = stores[1].lock("l").acquire();
+            final List<CompletableFuture<LockGrant>> tries = new ArrayList<>();
+            final CompletableFuture<LockGrant> winner = new CompletableFuture<>();
+            for (int i = 0; i < 24; i++) {
+                final DistributedLock lock = stores[1 + i % 3].lock("l");
+                tries.add(inBackground(() -> {
+                    while (!winner.isDone()) {
+                        lock.tryAcquire(Duration.ofMillis(timeoutMs))
+                                .ifPresent(grant -> assertTrue(winner.complete(grant)));
+                    }
+                    return winner.join();
+                }));
+            }
+            if (timeoutMs == 0) {
+                assertEquals(1, stores[1].admin().locks().size());
+            }
+            first.close();
+            for (final CompletableFuture<LockGrant> attempt : tries) {
+                assertTrue(await(attempt).isHeld());
+            }
+            assertEquals(1, stores[1].admin().locks().size());
+            winner.join().close();
+        }
+    }
 }

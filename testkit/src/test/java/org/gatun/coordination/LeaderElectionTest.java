@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -173,5 +174,33 @@ class LeaderElectionTest extends StoreFixture {
         await(own.join().whenStopped());
         assertEquals(2, runs.get());
         cluster.await(() -> election.leader().isEmpty());
+    }
+
+    @Test
+    void shouldShowAFollowerEachLeaderWithItsValue() throws Exception {
+        final Store[] stores = openAll();
+        final LeaderElection follower = stores[3].election("e");
+        assertEquals(Optional.empty(), follower.awaitChange(Optional.empty(), Duration.ofMillis(10)));
+
+        final LockGrant first = stores[1].election("e").campaign();
+        final CompletableFuture<LockGrant> second = inBackground(stores[2].election("e")::campaign);
+        awaitRequests(stores[3], 2);
+        final Optional<LeaderElection.Leader> silent = follower.current();
+        final CompletableFuture<Optional<LeaderElection.Leader>> change =
+                inBackground(() -> follower.awaitChange(silent, TIMEOUT));
+        stores[1].election("e").publish(first, "alpha:80");
+        final LeaderElection.Leader leader = await(change).orElseThrow();
+        assertEquals(
+                new LeaderElection.Leader(silent.orElseThrow().member(), first.fencingToken(), Optional.of("alpha:80")),
+                leader);
+        assertEquals(2, stores[3].admin().locks().size());
+
+        first.close();
+        final LeaderElection.Leader next =
+                follower.awaitChange(Optional.of(leader), TIMEOUT).orElseThrow();
+        assertEquals(
+                List.of(2, await(second).fencingToken(), Optional.empty()),
+                List.of(next.member().nodeId(), next.fencingToken(), next.value()));
+        assertThrows(SessionEndedException.class, () -> stores[1].election("e").publish(first, "late"));
     }
 }

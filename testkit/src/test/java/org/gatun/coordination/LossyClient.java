@@ -1,5 +1,7 @@
 package org.gatun.coordination;
 
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,12 +35,12 @@ final class LossyClient {
                 getClass().getClassLoader(),
                 new Class<?>[] {Mailbox.Listener.class},
                 (_, method, arguments) -> switch (method.getName()) {
-                    case "onOpen" -> method.invoke(listener, lossy((Mailbox) arguments[0]));
+                    case "onOpen" -> invoke(method, listener, lossy((Mailbox) arguments[0]));
                     case "onMessage" ->
                         receive((Member) arguments[0], (ByteBuffer) arguments[1])
-                                ? method.invoke(listener, arguments)
+                                ? invoke(method, listener, arguments)
                                 : null;
-                    default -> method.invoke(listener, arguments);
+                    default -> invoke(method, listener, arguments);
                 });
     }
 
@@ -58,12 +60,20 @@ final class LossyClient {
                 (_, method, arguments) -> method.getName().equals("offer")
                                 && isDropped.test(Message.decode(ByteBuffer.wrap((byte[]) arguments[1])))
                         ? Boolean.TRUE
-                        : method.invoke(mailbox, arguments));
+                        : invoke(method, mailbox, arguments));
     }
 
     /** Reads a key, and returns the node whose server has answered. */
     int findServer() {
         store.get("any");
         return serverNode;
+    }
+
+    private static Object invoke(final Method method, final Object target, final Object... arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (final InvocationTargetException e) {
+            throw e.getCause();
+        }
     }
 }

@@ -22,10 +22,12 @@ import java.util.stream.IntStream;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Group;
+import org.gatun.Member;
 import org.gatun.coordination.wire.Message;
 import org.gatun.coordination.wire.Request;
 import org.gatun.coordination.wire.Request.Op;
 import org.gatun.ipc.api.CsError;
+import org.gatun.spi.Mailbox;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -258,6 +260,78 @@ class StoreFaultTest extends StoreFixture {
         assertThrows(OutOfMemoryError.class, grant::close);
 
         assertTrue(open(2).lock("l").tryAcquire(TIMEOUT).isPresent());
+    }
+
+    @Test
+    void shouldThrowIfTheReplyToAReadNeverFitsIntoTheHeap() {
+        create();
+        final LossyClient client = new LossyClient(this, 1);
+        client.store.put("large", new byte[100_000]);
+        // The library repeats the event, which must then pass.
+        final AtomicInteger failures = new AtomicInteger();
+        client.isDropped = message -> {
+            if (message instanceof final Message.Frame frame
+                    && frame.bytes().length > 10_000
+                    && failures.incrementAndGet() % 2 == 1) {
+                throw new OutOfMemoryError("injected");
+            }
+            return false;
+        };
+        assertThrows(OutOfMemoryError.class, () -> client.store.list("").entries());
+        assertTrue(client.store.get("absent").isEmpty());
+    }
+
+    @Test
+    void shouldTellAClientAndAServerOfAnotherVersion() throws Exception {
+        create();
+        final CompletableFuture<ByteBuffer> reply = new CompletableFuture<>();
+        openLaterRelease("store.test", Mailbox.Role.CLIENT, reply);
+        assertEquals(ByteBuffer.allocate(4).putInt(0, Message.MAGIC), await(reply));
+
+        name = "later";
+        openLaterRelease("store.later", Mailbox.Role.SERVER, new CompletableFuture<>());
+        final Store store = open(2);
+        assertMessage(
+                "version 3 in its servers, but version 2 in this client. Upgrade",
+                assertError(CsError.NOT_SUPPORTED, () -> store.get("a")));
+    }
+
+    /** Opens a mailbox that greets each member in the next version of the protocol. A server also answers so. */
+    private void openLaterRelease(
+            final String group, final Mailbox.Role role, final CompletableFuture<ByteBuffer> received) {
+        final byte[] greeting = ByteBuffer.allocate(5).putInt(Message.MAGIC + 1).array();
+        ((Mailbox.Provider) cluster.connect(1)).openMailbox(group, role, new Mailbox.Listener() {
+            private Mailbox mailbox;
+
+            @Override
+            public void onOpen(final Mailbox opened) {
+                mailbox = opened;
+            }
+
+            @Override
+            public void onMessage(final Member from, final ByteBuffer message) {
+                if (received.complete(message) && role == Mailbox.Role.SERVER) {
+                    mailbox.offer(from, greeting);
+                }
+            }
+
+            @Override
+            public void onChange(final List<Member> joined, final List<Member> left) {
+                if (role == Mailbox.Role.CLIENT) {
+                    joined.forEach(server -> mailbox.offer(server, greeting));
+                }
+            }
+
+            @Override
+            public void onDisconnect() {
+                // No engine stops.
+            }
+
+            @Override
+            public void onClose() {
+                // It holds nothing.
+            }
+        });
     }
 
     @Test

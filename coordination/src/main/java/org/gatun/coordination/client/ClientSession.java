@@ -138,8 +138,8 @@ public final class ClientSession {
                 // A shutdown must still wait for its holders.
                 client.scheduler.runAfter(marginNs, () -> client.sessions.remove(this));
             }
-        } catch (final OutOfMemoryError e) {
-            client.onFailure(e);
+        } catch (final Error e) {
+            client.onFullHeap(e);
         }
     }
 

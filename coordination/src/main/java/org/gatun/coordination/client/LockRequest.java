@@ -38,14 +38,19 @@ public final class LockRequest {
         try {
             final PendingCalls.Pending call = creation;
             if (call == null || session.client.withdraw(call)) {
-                return session.client.remove(key, () -> session.requests.remove(this));
+                return session.client.remove(key, this::onDeleted);
             }
-            session.requests.remove(this);
+            onDeleted();
             return CompletableFuture.completedFuture(true);
-        } catch (final OutOfMemoryError e) {
-            session.client.onFailure(e);
+        } catch (final Error e) {
+            session.client.onFullHeap(e);
             throw e;
         }
+    }
+
+    /** Records that the store no longer has the key. */
+    public void onDeleted() {
+        session.requests.remove(this);
     }
 
     boolean isReleased() {

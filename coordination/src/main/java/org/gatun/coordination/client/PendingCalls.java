@@ -33,6 +33,8 @@ public final class PendingCalls {
 
         /** Whether any server may have received the call. Guarded like the other calls. */
         boolean wasSent;
+        /** The repairs that have found the call pending. Confined to the timer. */
+        int repairs;
 
         /** Runs at least once after the completion. Unlike a dependent action, it is repeated if the heap was full. */
         final Consumer<Pending> followUp;

@@ -120,6 +120,11 @@ public final class ServerSelector {
         return true;
     }
 
+    /** Forgets a server that has another version of the protocol, and returns whether that was the last. */
+    boolean onOtherVersion(final Member server) {
+        return servers.remove(server) != null && servers.isEmpty();
+    }
+
     void forget(final Predicate<Member> hasLeft) {
         servers.keySet().removeIf(hasLeft);
     }

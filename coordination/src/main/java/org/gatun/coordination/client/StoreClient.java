@@ -36,6 +36,7 @@ import org.gatun.coordination.wire.Scheduler;
 import org.gatun.coordination.wire.StoreLog;
 import org.gatun.coordination.wire.Wire;
 import org.gatun.ipc.api.CsError;
+import org.gatun.spi.FullHeap;
 import org.gatun.spi.Mailbox;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Sends the calls of a store to one server at a time, and repeats them when it changes the server. Thread-safe: its
  * monitor guards the fields that are not final, and no dependent action of a caller runs while it is held.
  *
- * <p>The application may fill the heap at any time, so any step may throw {@link OutOfMemoryError}. That only sets a flag. The client
+ * <p>The application may {@linkplain FullHeap fill the heap} at any time, so any step may throw an error. That only marks the client as damaged. It
  * then neither sends nor receives until the next tick has {@linkplain #repair repaired} it, as after a gap.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // The dependent actions do not throw.
@@ -70,8 +71,8 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
 
     private volatile @Nullable Mailbox mailbox;
     private volatile @Nullable GatunException closeReason;
-    /** Whether the heap was full since the last repair. */
-    private volatile boolean isDamaged;
+    /** What has interrupted a step since the last repair, or {@code null}. */
+    private volatile @Nullable Throwable damage;
 
     private volatile boolean isShuttingDown;
 
@@ -146,8 +147,8 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
                 selector().expectReply();
             }
             flush();
-        } catch (final OutOfMemoryError e) {
-            isDamaged = true;
+        } catch (final Error e) {
+            damage = e;
             throw e;
         }
     }
@@ -156,8 +157,8 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
         try {
             call.followUp.accept(call);
             forget(call);
-        } catch (final OutOfMemoryError e) {
-            isDamaged = true;
+        } catch (final Error e) { // The future would hide it.
+            damage = e;
         }
     }
 
@@ -174,7 +175,7 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
 
     @Override
     public byte @Nullable [] nextMessage() {
-        final Call call = isDamaged ? null : calls.poll(mailbox().self().incarnation(), seen);
+        final Call call = damage != null ? null : calls.poll(mailbox().self().incarnation(), seen);
         return call == null ? null : Wire.encode(call, Call::write);
     }
 
@@ -240,27 +241,33 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
     }
 
     private void onTick() {
-        if (isDamaged) {
-            repair();
+        final Throwable cause = damage;
+        if (cause != null) {
+            repair(cause);
         }
         checkServer();
     }
 
-    /** Drops the channel, and completes what an error has interrupted. Another error makes the next tick repeat this. */
-    private void repair() {
+    /**
+     * Drops the channel, and completes what an error has interrupted. Another error makes the next tick repeat this.
+     * A read that meets a full heap twice fails, because its caller may be the one that holds the heap.
+     */
+    private void repair(final Throwable cause) {
         final List<Pending> all;
         synchronized (this) {
             closeChannel();
             // An error may have left the selector with a server but no channel.
             selector().onChannelClosed();
             all = calls.all();
-            isDamaged = false;
+            damage = null;
         }
         for (final Pending call : all) {
             if (call.isDone()) {
                 // This changes no result, but wakes the threads that the completion has missed.
                 call.complete(Reply.OTHER_STATE);
                 settle(call);
+            } else if (call.request.kind() == Kind.READ && ++call.repairs > 1) {
+                call.completeExceptionally(cause);
             }
         }
         sessions.forEach(ClientSession::repair);
@@ -301,30 +308,33 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
 
     @Override
     public void onMessage(final Member from, final ByteBuffer bytes) {
-        try {
-            receive(from, bytes).forEach(Runnable::run);
-        } catch (final OutOfMemoryError e) {
-            isDamaged = true;
-        }
+        receive(from, bytes).forEach(Runnable::run);
+    }
+
+    @Override
+    public void onFullHeap(final Error error) {
+        damage = error;
     }
 
     /** Returns the completions that must run without the monitor. */
     private synchronized List<Runnable> receive(final Member from, final ByteBuffer bytes) {
         final List<Runnable> completions = new ArrayList<>();
-        try {
-            switch (isDamaged ? null : Message.decode(bytes)) {
-                case Message.Report report -> selector().onReport(from, report);
-                case Message.Offer offer -> {
-                    if (observe(offer.position(), completions)) {
-                        onOffer(from, offer);
-                    }
+        switch (damage != null ? null : Message.decode(bytes)) {
+            case Message.Report report -> selector().onReport(from, report);
+            case Message.Offer offer -> {
+                if (observe(offer.position(), completions)) {
+                    onOffer(from, offer);
                 }
-                case Message.Frame frame when isCurrent(from, frame.channel()) -> onFrame(frame, completions);
-                case Message.Reset(long id) when isCurrent(from, id) -> closeChannel();
-                case null, default -> {}
             }
-        } catch (final OutOfMemoryError e) {
-            isDamaged = true;
+            case Message.Frame frame when isCurrent(from, frame.channel()) -> onFrame(frame, completions);
+            case Message.Reset(long id) when isCurrent(from, id) -> closeChannel();
+            case Message.OtherVersion other -> {
+                if (selector().onOtherVersion(from)) {
+                    final String problem = "store " + name + ": " + other.describe("its servers", "this client");
+                    completions.add(() -> fail(new GatunException(problem, CsError.NOT_SUPPORTED)));
+                }
+            }
+            case null, default -> {}
         }
         return completions;
     }
@@ -415,8 +425,8 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
 
     @Override
     public void onFailure(final Throwable failure) {
-        if (failure instanceof OutOfMemoryError || failure.getCause() instanceof OutOfMemoryError) {
-            isDamaged = true;
+        if (FullHeap.isCauseOf(failure)) {
+            damage = failure;
         } else {
             fail(Reply.unwrap(failure));
         }

@@ -77,6 +77,9 @@ public final class ServerAgent implements Mailbox.Listener {
     private final Set<String> submitted = ConcurrentHashMap.newKeySet();
 
     private final QueryScheduler.ClientQueue ownQueue = new QueryScheduler.ClientQueue();
+    /** The clients whose version has been logged. */
+    private final Set<Member> otherVersions = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean hasWarnedFull = new AtomicBoolean();
 
     private volatile @Nullable Mailbox mailbox;
@@ -145,6 +148,7 @@ public final class ServerAgent implements Mailbox.Listener {
     }
 
     private void forget(final Member client) {
+        otherVersions.remove(client);
         disconnect(client);
         executor.cancel(Stream.ofNullable(probes.get(client)).toList());
     }
@@ -174,6 +178,16 @@ public final class ServerAgent implements Mailbox.Listener {
         final ClientConnection connection = connections.get(from);
         switch (Message.decode(bytes)) {
             case Message.Probe _ -> onProbe(from);
+            case Message.OtherVersion other -> {
+                mailbox().offer(from, new Message.OtherVersion(Message.MAGIC & Message.VERSION_MASK).encode());
+                if (otherVersions.add(from)) {
+                    StoreLog.log(
+                            Level.WARNING,
+                            name,
+                            other.describe(
+                                    "a client on node " + Integer.toUnsignedString(from.nodeId()), "this server"));
+                }
+            }
             case Message.Frame frame
             when connection != null && frame.channel() == connection.id() -> onFrame(from, connection, frame);
             case Message.Frame frame -> {
@@ -243,7 +257,7 @@ public final class ServerAgent implements Mailbox.Listener {
                 final Position position = request.kind() == Kind.ADMIN ? Position.UNKNOWN : positionOf(reply);
                 connection.respond(
                         new Response(call.number(), position, explain(reply)), request.kind() == Kind.URGENT);
-            } catch (final OutOfMemoryError e) {
+            } catch (final Error e) {
                 // A later reply must not follow a lost one, because it would make a watch skip that change.
                 connection.close();
                 scheduler.runAfter(0, () -> onFailure(e));

@@ -62,17 +62,16 @@ public final class Channel {
 
     /** Sends what the window allows, without blocking. */
     public void flush() {
-        try {
-            sendFrames();
-        } catch (final OutOfMemoryError e) {
-            // A message may be lost, which no later one must overtake.
+        if (!isClosed) {
+            // An error may lose a message, which no later one must overtake.
             isClosed = true;
-            throw e;
+            sendFrames();
+            isClosed = false;
         }
     }
 
     private void sendFrames() {
-        while (!isClosed && !isRetryDue) {
+        while (!isRetryDue) {
             final boolean hasCredit = sent - receivedByPeer < WINDOW_BYTES;
             if (hasCredit && offset == outgoing.length) {
                 outgoing = Objects.requireNonNullElse(owner.nextMessage(), Wire.EMPTY);

@@ -15,6 +15,8 @@ public sealed interface Message {
     /** "STO" and the version. */
     int MAGIC = 0x53544f02;
 
+    int VERSION_MASK = 0xff;
+
     /** A client looks for a server. It gets a {@link Report} at once, and an {@link Offer} if the server works. */
     record Probe() implements Message {}
 
@@ -37,6 +39,18 @@ public sealed interface Message {
     /** The sender has closed a channel. */
     record Reset(long channel) implements Message {}
 
+    /**
+     * Any message of another version of this protocol. A server replies with its own {@link #MAGIC} alone, which every version
+     * understands in this way.
+     */
+    record OtherVersion(int version) implements Message {
+        /** Describes the mismatch between the sender and this side, with the remedy. */
+        public String describe(final String sender, final String self) {
+            return "the protocol has version " + version + " in " + sender + ", but version " + (MAGIC & VERSION_MASK)
+                    + " in " + self + ". Upgrade the side with the lower version, as the changelog describes";
+        }
+    }
+
     /** Returns the name of a store's group, which is also that of its replicas. */
     static String groupOf(final String store) {
         return "store." + store;
@@ -48,6 +62,7 @@ public sealed interface Message {
 
     private void write(final DataOutputStream out) throws IOException {
         switch (this) {
+            case OtherVersion other -> out.writeInt((MAGIC & ~VERSION_MASK) | other.version);
             case Probe _ -> writeHeader(out, 2);
             case Report server -> {
                 writeHeader(out, 3);
@@ -76,7 +91,7 @@ public sealed interface Message {
         }
     }
 
-    /** Returns {@code null} for a message of another program or a later release, which must not stop this process. */
+    /** Returns {@code null} for a message of another program or an unknown kind, which must not stop this process. */
     static @Nullable Message decode(final ByteBuffer bytes) {
         try {
             return Wire.decode(bytes, Message::read);
@@ -86,7 +101,11 @@ public sealed interface Message {
     }
 
     private static Message read(final DataInputStream in) throws IOException {
-        return switch (in.readInt() == MAGIC ? in.readByte() : 0) {
+        final int magic = in.readInt();
+        if (magic != MAGIC && (magic & ~VERSION_MASK) == (MAGIC & ~VERSION_MASK)) {
+            return new OtherVersion(magic & VERSION_MASK);
+        }
+        return switch (magic == MAGIC ? in.readByte() : 0) {
             case 2 -> new Probe();
             case 3 ->
                 new Report(

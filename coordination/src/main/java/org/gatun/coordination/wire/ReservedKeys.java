@@ -7,6 +7,7 @@ import org.gatun.Member;
  * <pre>
  *  session        NUL "session/" incarnation "." node "." pid "." number
  *  lock request   NUL name NUL session-id "/" number
+ *  leader's value NUL name NUL NUL
  * </pre>
  * The incarnation is that of the client's mailbox, in base 36. The name begins with {@code lock/} or {@code election/}.
  */
@@ -53,6 +54,16 @@ public final class ReservedKeys {
     /** Returns the prefix of the requests for a lock. */
     public static String queue(final String lock) {
         return PREFIX + lock + SEPARATOR;
+    }
+
+    /** Returns the key of the value that the holder of a lock has published. */
+    public static String valueOf(final String queue) {
+        return queue + SEPARATOR;
+    }
+
+    /** Returns whether a key that a session owns is such a value, and not a request. */
+    public static boolean isValue(final String key) {
+        return key.charAt(key.length() - 1) == SEPARATOR;
     }
 
     /** Returns the key of a request for a lock. */

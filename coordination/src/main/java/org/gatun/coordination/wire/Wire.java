@@ -91,6 +91,12 @@ public final class Wire {
     }
 
     public static byte[] readBytes(final DataInputStream in, final int length) throws IOException {
+        if (length > 0 && length <= in.available()) {
+            final byte[] whole = new byte[length];
+            in.readFully(whole);
+            return whole;
+        }
+        // This allocates only as much as is really there.
         final byte[] bytes = length > 0 ? in.readNBytes(length) : EMPTY;
         if (bytes.length != length) {
             throw new EOFException("truncated value: length=" + length);
