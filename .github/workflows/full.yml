@@ -36,7 +36,7 @@ jobs:
       - run: apt-get -qq update && apt-get -qq -y --no-install-recommends install ca-certificates git maven
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The upgrade test builds the frozen commit.
+          fetch-depth: 0 # The upgrade test builds the releases.
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/setup-java@v5
         with:

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -31,14 +32,17 @@ import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.JavaProgram;
 import org.gatun.test.engines.JavaPrograms;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades a loaded cluster from the frozen commit to this checkout, node by node, and then rolls it back. Each node runs
+ * Upgrades a loaded cluster from each release to this checkout, node by node, and then rolls it back. Each node runs
  * an engine, a {@link StoreWriterProgram} on the libraries of the same build, and a CPG client.
  */
 @Tag("interop")
@@ -58,6 +62,12 @@ class FrozenUpgradeTest {
 
     private static final Duration TIMEOUT = TimeoutFactor.scale(Duration.ofMinutes(3));
 
+    /** Serves a store in a new directory, and runs a command until it prints a text. */
+    private static final String RUN_EXAMPLE = """
+        rm -rf "$1"; "$0" store serve jobs --directory "$1" >/dev/null 2>&1 &
+        "$0" store create jobs && grep -m1 -F "$2" <("${@:3}")
+        """;
+
     @TempDir
     Path directories;
 
@@ -69,9 +79,70 @@ class FrozenUpgradeTest {
     private CpgRecorderGroup group;
     private String section = "start";
 
-    @Test
-    void shouldUpgradeAndRollBackWithoutALostWriteOrQuorum() throws IOException, URISyntaxException {
-        final GatunBuild frozen = GatunBuild.frozen();
+    /** Compiles the examples against their own release, and runs them on this checkout's libraries and engine. */
+    @ParameterizedTest
+    @MethodSource("org.gatun.test.compatibility.GatunBuild#releases")
+    void shouldRunTheExamplesOfTheRelease(final String commit) throws IOException, URISyntaxException {
+        final GatunBuild frozen = GatunBuild.frozen(commit);
+        final Path tree = GatunBuild.FROZEN_BUILDS.resolve(commit);
+        final String bin = System.getProperty("java.home") + "/bin/";
+        CommandRunner.run(
+                        List.of(
+                                "sh",
+                                "-c",
+                                "\"$0\" -proc:none -d \"$1\" -cp \"$2\" \"$3\"/examples/src/main/java/org/gatun/examples/*.java",
+                                bin + "javac",
+                                directories.toString(),
+                                frozen.classPath() + File.pathSeparator + tree.resolve("embedded/target/classes"),
+                                tree.toString()),
+                        "",
+                        TIMEOUT)
+                .orThrow();
+        final Map<String, String> outputs = Map.of(
+                "SmallCluster",
+                "node 2 counts 2",
+                "Chat",
+                ": hello",
+                "LowLatency",
+                "p50 ",
+                "Stock",
+                "Result[isAccepted=true",
+                "Counter",
+                "2",
+                "Lock",
+                "lock ",
+                "LeaderJob",
+                "leading with token");
+        try (Cluster host = new Cluster(new EngineMix("G"), ClusterSettings.DEFAULT.withTokenMs(3000), 82).start()) {
+            outputs.forEach((example, expected) -> CommandRunner.run(
+                            host.engine(1)
+                                    .onHost(List.of(
+                                            "unshare",
+                                            "-pf",
+                                            "--kill-child",
+                                            "bash",
+                                            "-c",
+                                            RUN_EXAMPLE,
+                                            CheckoutPaths.gatun().toString(),
+                                            directories.resolve("store").toString(),
+                                            expected,
+                                            bin + "java",
+                                            "--enable-native-access=ALL-UNNAMED",
+                                            "-cp",
+                                            directories
+                                                    + File.pathSeparator
+                                                    + GatunBuild.current().classPath(),
+                                            "org.gatun.examples." + example)),
+                            "",
+                            TIMEOUT)
+                    .orThrow());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("org.gatun.test.compatibility.GatunBuild#releases")
+    void shouldUpgradeAndRollBackWithoutALostWriteOrQuorum(final String commit) throws IOException, URISyntaxException {
+        final GatunBuild frozen = GatunBuild.frozen(commit);
         try (Cluster hosts = new Cluster(new EngineMix("GGG"), SETTINGS, 81);
                 CpgRecorderGroup recorders = new CpgRecorderGroup(hosts, "upgrade")) {
             cluster = hosts;
@@ -81,13 +152,16 @@ class FrozenUpgradeTest {
             group.join(ALL);
             beginSection(1, "frozen", List.of());
             for (final int node : ALL) {
-                startClients(node, frozen);
+                startClients(node, frozen, frozen);
             }
             awaitWrites(ALL);
-            for (final GatunBuild build : List.of(GatunBuild.current(), frozen)) {
-                for (final int node : ALL) {
-                    switchTo(build, node);
-                }
+            for (final int node : ALL) {
+                switchTo(GatunBuild.current(), GatunBuild.current(), node);
+            }
+            // A program that nobody has rebuilt.
+            switchTo(GatunBuild.current(), frozen, 2);
+            for (final int node : ALL) {
+                switchTo(frozen, frozen, node);
             }
             beginSection(1, "end", ALL);
             ALL.forEach(this::stopWriting);
@@ -101,10 +175,10 @@ class FrozenUpgradeTest {
         }
     }
 
-    private void switchTo(final GatunBuild build, final int node) throws IOException {
+    private void switchTo(final GatunBuild build, final GatunBuild libraries, final int node) throws IOException {
         final List<Integer> others = ALL.stream().filter(id -> id != node).toList();
         final EngineUnderTest engine = cluster.engine(node);
-        beginSection(node, "without-" + node + "-" + build.name(), ALL);
+        beginSection(node, "without-" + history.size(), ALL);
         group.recorder(node).command("quit");
         group.removeExited(node);
         stopWriting(node);
@@ -119,12 +193,12 @@ class FrozenUpgradeTest {
         engine.start();
         cluster.awaitRing(ALL);
         group.join(List.of(node));
-        beginSection(node, "with-" + node + "-" + build.name(), others);
-        startClients(node, build);
+        beginSection(node, "with-" + history.size(), others);
+        startClients(node, build, libraries);
         awaitWrites(ALL);
     }
 
-    private void startClients(final int node, final GatunBuild build) throws IOException {
+    private void startClients(final int node, final GatunBuild engine, final GatunBuild build) throws IOException {
         group.recorder(node).command(LOAD);
         final List<String> command = JavaPrograms.command(
                 build.classPath(),
@@ -134,14 +208,15 @@ class FrozenUpgradeTest {
                 new JavaProgram(cluster.engine(node), StoreWriterProgram.class, command, this::diagnosis);
         writers.put(node, writer);
         history.add(writer);
-        assertRuns(build, writer);
+        assertRuns(engine, build, writer);
     }
 
-    /** Asserts that the engine and the writer of a node have loaded the code of a build. */
-    private void assertRuns(final GatunBuild build, final JavaProgram writer) throws IOException {
+    /** Asserts that the engine and the writer of a node have loaded the code of their builds. */
+    private void assertRuns(final GatunBuild engine, final GatunBuild build, final JavaProgram writer)
+            throws IOException {
         final String commandLine =
                 Files.readString(Path.of("/proc", Long.toString(writer.engine().pid()), "cmdline"));
-        assertTrue(commandLine.contains(build.image().toRealPath() + "/lib/gatun-engine"), commandLine);
+        assertTrue(commandLine.contains(engine.image().toRealPath() + "/lib/gatun-engine"), commandLine);
         awaitReports(writer, "library ", 3);
         for (final String report : writer.reports("library ")) {
             final Path library = Path.of(URI.create(report.split(" ")[1]));

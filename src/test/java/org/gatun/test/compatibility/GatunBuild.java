@@ -20,7 +20,7 @@ record GatunBuild(String name, Path image, String classPath) {
     /** Contains the builds of frozen commits, and nothing of the current one. */
     static final Path FROZEN_BUILDS = CheckoutPaths.root().resolve("target/frozen");
 
-    private static final String COMMIT_FILE = "src/test/frozen-commit";
+    private static final String COMMIT_FILE = "src/test/releases";
     private static final String CLASS_PATH_FILE = "target/frozen.classpath";
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
 
@@ -28,12 +28,15 @@ record GatunBuild(String name, Path image, String classPath) {
         return new GatunBuild("current", CheckoutPaths.image(), System.getProperty("java.class.path"));
     }
 
-    /** Returns the build of the commit that {@value #COMMIT_FILE} names. The first call for a commit runs Maven. */
-    static GatunBuild frozen() throws IOException, URISyntaxException {
-        final String commit =
-                Files.readString(CheckoutPaths.root().resolve(COMMIT_FILE)).strip();
+    /** Returns the commits from which users can upgrade. A release adds a line to {@value #COMMIT_FILE}, and none changes. */
+    static List<String> releases() throws IOException {
+        return Files.readAllLines(CheckoutPaths.root().resolve(COMMIT_FILE));
+    }
+
+    /** Returns the build of a release. The first call for a commit runs Maven. */
+    static GatunBuild frozen(final String commit) throws IOException, URISyntaxException {
         if (!commit.matches("[0-9a-f]{40}")) {
-            throw new AssertionError(COMMIT_FILE + " must hold a full commit id: " + commit);
+            throw new AssertionError(COMMIT_FILE + " must hold full commit ids: " + commit);
         }
         final Path tree = FROZEN_BUILDS.resolve(commit);
         final Path stamp = tree.resolve(".built");
@@ -73,7 +76,7 @@ record GatunBuild(String name, Path image, String classPath) {
     private static void build(final Path tree) {
         final String maven = "root=$1 && . \"$1/bin/build.sh\" && find_maven && cd \"$0\""
                 + " && exec nice -n 10 \"$maven\" -B -ntp -q -Dstyle.color=never"
-                + " -pl tools -am -Dmaven.test.skip=true package"
+                + " -pl tools,embedded -am -Dmaven.test.skip=true package"
                 + " dependency:build-classpath -Dmdep.outputFile=" + CLASS_PATH_FILE;
         CommandRunner.run(
                         List.of(
