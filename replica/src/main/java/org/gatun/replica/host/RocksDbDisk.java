@@ -8,6 +8,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.gatun.replica.port.Disk;
 import org.gatun.spi.DiskGate;
 import org.gatun.spi.Snapshot;
@@ -30,7 +34,7 @@ import org.rocksdb.WriteOptions;
  * the commit and is not synced, so the number is never ahead of an intact database.
  *
  * <p>A power cut can also leave the last write with its length but not its content. The write-ahead log is then read up to the damage,
- * but only if neither that number nor an intact later record shows that the damaged write was completed.
+ * but only if it ends in such zeros, and neither that number nor a record in a later block shows that the damaged write was completed.
  */
 final class RocksDbDisk implements Disk {
     /** RocksDB reserves about this much disk space for each write-ahead log, and twice as much memory. */
@@ -38,6 +42,7 @@ final class RocksDbDisk implements Disk {
 
     private static final long INFO_LOG_BYTES = 1024 * 1024;
 
+    private static final int SECTOR_BYTES = 512;
     private static final String SNAPSHOT_PREFIX = "SNAPSHOT-";
 
     private enum Mode {
@@ -92,13 +97,26 @@ final class RocksDbDisk implements Disk {
         } catch (final RocksDBException e) {
             try {
                 final boolean isCorrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
-                if (isCorrupt && hasOnlyATornWrite(directory)) {
+                if (isCorrupt && endsInZeros(directory) && hasOnlyATornWrite(directory)) {
                     return open(directory, gate, mode, WALRecoveryMode.PointInTimeRecovery);
                 }
             } catch (final RocksDBException again) {
                 e.addSuppressed(again);
             }
             throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Returns whether the last sector of the newest write-ahead log was never written. */
+    private static boolean endsInZeros(final Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            final Optional<Path> log = files.filter(file ->
+                            file.toString().endsWith(".log") && file.toFile().length() > 0)
+                    .max(Comparator.comparing((Path file) -> file.toString().length())
+                            .thenComparing(Comparator.naturalOrder()));
+            final byte[] bytes = log.isPresent() ? Files.readAllBytes(log.get()) : new byte[] {1};
+            return IntStream.range((bytes.length - 1) / SECTOR_BYTES * SECTOR_BYTES, bytes.length)
+                    .allMatch(i -> bytes[i] == 0);
         }
     }
 

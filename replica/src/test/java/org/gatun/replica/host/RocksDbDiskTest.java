@@ -90,4 +90,12 @@ class RocksDbDiskTest {
         Files.write(directory.resolve("LAST_COMMIT"), lastCommits.getFirst());
         assertRefusedAndUnchanged();
     }
+
+    /** RocksDB reads no further record of a damaged block, so only the end of the file shows that this is no torn write. */
+    @Test
+    void shouldRefuseDamageInTheLastBlockOfALogThatEndsWithData() throws IOException {
+        zero(25 * 4096, 25 * 4096 + 1);
+        Files.write(directory.resolve("LAST_COMMIT"), lastCommits.getFirst());
+        assertRefusedAndUnchanged();
+    }
 }
