@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -64,7 +65,12 @@ public final class Store implements AutoCloseable {
     static final Executor CALLBACKS = Thread::startVirtualThread;
 
     /** Like {@link #CALLBACKS}, for the loss of a lease. Virtual threads do not run while others occupy all carriers. */
-    static final Executor LOSS_CALLBACKS = Executors.newCachedThreadPool(
+    static final Executor LOSS_CALLBACKS = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            1,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
             Thread.ofPlatform().name("gatun-store-callback").daemon().factory());
 
     static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);

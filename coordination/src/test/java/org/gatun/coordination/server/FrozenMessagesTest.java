@@ -90,6 +90,7 @@ final class FrozenMessagesTest {
         messages.put("report", new Message.Report(2, Phase.READY, "ready", Set.of(1, 2, 3), Duration.ofSeconds(16)));
         messages.put("offer", new Message.Offer(SEEN, 20));
         messages.put("reset", new Message.Reset(21));
+        messages.put("other-version", new Message.OtherVersion(3));
         for (final Op op : Op.values()) {
             final Request request = new Request(op, "k\u00e9y", 23, SESSION, "value".getBytes(US_ASCII), "guard");
             messages.put("call-" + op, frameOf(new Call(CLIENT, 24, 22, SEEN, request), Call::write, Call::read));
