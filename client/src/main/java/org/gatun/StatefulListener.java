@@ -14,7 +14,7 @@ import java.util.Optional;
  * from any method but {@link #snapshot} closes the group, also with caller polling. The same class can be a {@link SegmentListener}.
  */
 public interface StatefulListener extends GroupListener {
-    /** Writes the whole state. If this throws, the group of the member that has asked for it is closed. */
+    /** Writes the whole state. If this throws on all members, the group of the one that has asked for it is closed. */
     void snapshot(OutputStream out) throws IOException;
 
     /** Replaces {@link #snapshot} for a large state, like {@link StateMachine#captureSnapshot}: another thread runs the result. */
@@ -28,6 +28,6 @@ public interface StatefulListener extends GroupListener {
     /** Called when this member has the group's state, with the present view. From then on, it gets each event at once. */
     default void onSynchronized(final View view) {}
 
-    /** Called when the state may be outdated, after a merge of partitions or the loss of the engine. Events wait until it is not. */
+    /** Called when the state may be outdated, as after a return from a minority or the loss of the engine. Events wait until it is not. */
     default void onUnsynchronized() {}
 }

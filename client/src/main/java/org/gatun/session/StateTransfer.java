@@ -4,21 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import org.gatun.GatunException;
 import org.gatun.Group;
 import org.gatun.Member;
@@ -28,7 +30,6 @@ import org.gatun.StatefulListener;
 import org.gatun.View;
 import org.gatun.client.CpgReason;
 import org.gatun.ipc.api.CsError;
-import org.gatun.session.StateElection.Answer;
 import org.gatun.spi.Snapshot;
 
 /**
@@ -46,8 +47,11 @@ final class StateTransfer implements SegmentListener {
     private static final byte FETCH = 3;
     private static final byte CHUNK = 4;
     private static final byte FAILURE = 5;
-    /** Only one chunk is under way, so an ordinary message waits for no more than this. */
-    private static final int CHUNK_BYTES = 8192;
+    /** Only one chunk is under way, so an ordinary message waits for no more than that. It is longer only under heavy traffic. */
+    private static final int MIN_CHUNK_BYTES = 8192;
+
+    private static final int MAX_CHUNK_BYTES = 1_000_000;
+    private static final System.Logger LOGGER = System.getLogger("org.gatun.Group");
 
     private static final int EVENT_OVERHEAD_BYTES = 128;
     private static final Duration FIRST_PATIENCE = Duration.ofSeconds(5);
@@ -64,20 +68,33 @@ final class StateTransfer implements SegmentListener {
     private long waitingBytes;
     private boolean isSynchronized;
     private View view;
-    private StateElection election;
     private volatile Download download;
     /** How long a donor may be silent. It doubles each time, because a snapshot may really take that long. */
-    private Duration patience = FIRST_PATIENCE;
-    // See Answer.
+    private volatile Duration patience = FIRST_PATIENCE;
+    /** The bytes that a transfer takes for each byte of ordinary traffic. It doubles when the traffic has outrun one. */
+    private long share = 1;
+    /** Why each donor has failed, since this member was last synchronized. */
+    private final Map<Long, String> failedDonors = new HashMap<>();
+
+    // The last call of this view, this member's answer to it or null, and the answers so far.
+    private long callId;
+    private StateAnswer ownAnswer;
+    private final List<StateAnswer> answers = new ArrayList<>();
+
+    // See StateAnswer.
     private long ring;
     private long position;
-    private Set<Long> twins = new HashSet<>();
+    private long line;
+    /** The present ring, while this member is synchronized and quorate in it. Otherwise 0. */
+    private long openRing;
 
     /** The transfer to this member. */
     private static final class Download {
         final long id = ThreadLocalRandom.current().nextLong();
         final long donor;
         volatile long received;
+        /** The bytes that waited at the last request. */
+        long waitingBefore;
 
         Download(final long donor) {
             this.donor = donor;
@@ -102,10 +119,6 @@ final class StateTransfer implements SegmentListener {
 
     private long self() {
         return keyOf(group.self());
-    }
-
-    private Set<Long> members() {
-        return view.members().stream().map(StateTransfer::keyOf).collect(Collectors.toCollection(HashSet::new));
     }
 
     @Override
@@ -147,25 +160,28 @@ final class StateTransfer implements SegmentListener {
 
     @Override
     public void onView(final View next) {
+        // After a merge, only a member that has kept its quorum and its peers can go on. The answers show if two lines
+        // did.
+        final boolean isMerge =
+                next.joined().stream().anyMatch(joined -> next.reasons().get(joined) != CpgReason.JOIN);
+        final boolean mayBeOutdated = isMerge && (openRing == 0 || !next.left().isEmpty());
         onChange(
                 next,
                 () -> {
-                    election = null;
-                    for (final Member left : next.left()) {
-                        twins.remove(keyOf(left));
-                        release(keyOf(left));
-                    }
-                    final boolean isMerge = next.joined().stream()
-                            .anyMatch(joined -> next.reasons().get(joined) != CpgReason.JOIN);
-                    if (isMerge) {
-                        next.joined().forEach(joined -> twins.remove(keyOf(joined)));
+                    ownAnswer = null;
+                    next.left().forEach(left -> forget(keyOf(left)));
+                    if (mayBeOutdated) {
                         desynchronize();
-                    } else if (download != null
-                            && next.left().stream().anyMatch(left -> keyOf(left) == download.donor)) {
-                        download = null;
+                    } else if (isMerge) {
+                        call();
                     }
                 },
-                () -> listener.onView(next));
+                () -> {
+                    if (!next.left().isEmpty()) {
+                        next.members().forEach(member -> line = Long.rotateLeft(line, 7) * 31 + keyOf(member));
+                    }
+                    listener.onView(next);
+                });
     }
 
     @Override
@@ -178,7 +194,7 @@ final class StateTransfer implements SegmentListener {
             view = next;
             update.run();
             if (isSynchronized) {
-                recordView();
+                recordRing(view.isQuorate() ? group.ringSequence() : 0);
                 event.run();
                 return;
             }
@@ -194,19 +210,27 @@ final class StateTransfer implements SegmentListener {
 
     @Override
     public void onDisconnect() {
-        twins.clear();
         desynchronize();
         listener.onDisconnect();
     }
 
-    private void recordView() {
-        twins = members();
-        ring = view.isQuorate() ? Math.max(ring, group.ringSequence()) : ring;
+    private void recordRing(final long present) {
+        ring = present == openRing ? ring : Math.max(ring, openRing);
+        openRing = present;
+    }
+
+    /** Ends the transfers with a member that has left. */
+    private void forget(final long member) {
+        release(member);
+        if (download != null && download.donor == member) {
+            download = null;
+        }
     }
 
     private void desynchronize() {
         download = null;
         releaseSnapshots();
+        recordRing(0);
         if (isSynchronized) {
             isSynchronized = false;
             listener.onUnsynchronized();
@@ -219,18 +243,15 @@ final class StateTransfer implements SegmentListener {
         if (waitingBytes <= maxWaitingBytes) {
             return;
         }
-        final boolean mayWin = download == null && ring > 0 && view.isQuorate();
-        if (mayWin) {
-            // The winner must miss nothing.
-            throw new GatunException(
-                    "group " + group.name()
-                            + ": the messages that wait for the choice of a state exceed an eighth of the heap. Does a member hang?",
-                    CsError.NO_SPACE);
-        }
+        LOGGER.log(
+                Level.WARNING,
+                "group {0}: dropped the messages that waited for the state, which filled an eighth of the heap. {1}",
+                group.name(),
+                download == null ? "There is no quorum, or a member does not answer" : "The transfer starts again");
         dropWaiting();
-        twins.clear();
         if (download != null) {
             download = null;
+            share = Math.min(2 * share, MAX_CHUNK_BYTES);
             call();
         }
     }
@@ -252,80 +273,110 @@ final class StateTransfer implements SegmentListener {
         final long id = message.getLong();
         final boolean isForDownload = download != null && download.id == id;
         if (kind == CALL) {
-            if (isForDownload) {
-                download = null;
-                patience = patience.multipliedBy(2);
-            }
-            onCall(id);
-        } else if (kind == ANSWER && election != null && election.id == id) {
-            onAnswer(Answer.decode(from, message));
+            download = isForDownload ? null : download;
+            callId = id;
+            answers.clear();
+            ownAnswer = new StateAnswer(self(), isSynchronized, view.isQuorate(), ring, position, line);
+            send(ANSWER, id, ownAnswer.encode());
+        } else if (kind == ANSWER && ownAnswer != null && callId == id) {
+            onAnswer(StateAnswer.decode(from, message));
         } else if (kind == FETCH) {
-            final long donor = message.getLong();
-            final long offset = message.getLong();
-            if (offset == 0) {
-                release(from);
-            }
-            if (isForDownload && offset == 0) {
-                // The donor takes its snapshot at this position.
-                dropWaiting();
-                snapshots.put(from, new Snapshot(directory).withoutSyncs());
-            } else if (donor == self() && isSynchronized && offset == 0) {
-                beginDonation(from, id);
-            } else if (donor == self() && snapshots.containsKey(from)) {
-                continueDonation(from, id, offset);
-            }
+            onFetch(from, id, message.getLong(), message.getLong(), message.getInt());
         } else if (kind == CHUNK && isForDownload) {
             onChunk(message.getLong(), message);
         } else if (kind == FAILURE && isForDownload) {
-            throw new IOException("the donor cannot take a snapshot: " + UTF_8.decode(message));
+            failedDonors.put(from, UTF_8.decode(message).toString());
+            download = null;
+            call();
         }
     }
 
-    private void onCall(final long id) {
-        if (election == null) {
-            election = new StateElection(id, members());
-            send(ANSWER, id, new Answer(self(), isSynchronized, view.isQuorate(), ring, position, twins).encode());
-        }
-    }
-
-    private void onAnswer(final Answer answer) {
-        if (!election.add(answer)) {
-            return;
-        }
-        final Answer winner = election.winner().orElse(null);
-        election = null;
-        if (isSynchronized || download != null) {
-            return;
-        }
-        if (winner == null) {
-            if (view.isQuorate()) {
+    private void onAnswer(final StateAnswer answer) throws IOException {
+        answers.add(answer);
+        if (isSynchronized) {
+            if (ownAnswer.isSynchronized() && answer.displaces(ownAnswer)) {
+                desynchronize();
                 call();
             }
-        } else if (winner.member() == self()
-                || (!winner.isSynchronized() && winner.twins().contains(self()) && twins.contains(winner.member()))) {
+        } else if (download == null && !ownAnswer.isSynchronized()) {
+            chooseDonor(answer);
+        }
+    }
+
+    private void chooseDonor(final StateAnswer latest) throws IOException {
+        if (latest.isSynchronized() && !ownAnswer.displaces(latest) && !failedDonors.containsKey(latest.member())) {
+            beginDownload(latest.member());
+        } else if (answers.size() == view.members().size()) {
+            final List<StateAnswer> holders =
+                    answers.stream().filter(StateAnswer::isSynchronized).toList();
+            if (holders.isEmpty()) {
+                elect();
+            } else if (holders.stream().allMatch(holder -> failedDonors.containsKey(holder.member()))) {
+                throw new IOException("no member can take a snapshot: " + failedDonors.values());
+            }
+        }
+    }
+
+    /** All members choose alike. A minority chooses none, because a majority may have applied the waiting messages to a better state. */
+    private void elect() {
+        if (answers.stream().noneMatch(StateAnswer::isQuorate)) {
+            return;
+        }
+        final long winner = Collections.max(answers, StateAnswer.RANK).member();
+        if (winner == self()) {
+            line = callId;
             synchronize();
         } else {
-            twins.clear();
-            download = new Download(winner.member());
-            fetch();
-            watch(download);
+            beginDownload(winner);
         }
+    }
+
+    private void beginDownload(final long donor) {
+        download = new Download(donor);
+        fetch();
+        watch(download);
     }
 
     private void fetch() {
+        final long traffic = download.received == 0 ? 0 : waitingBytes - download.waitingBefore;
+        download.waitingBefore = download.received == 0 ? 0 : waitingBytes;
         send(
                 FETCH,
                 download.id,
-                ByteBuffer.allocate(2 * Long.BYTES)
+                ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES)
                         .putLong(download.donor)
                         .putLong(download.received)
+                        .putInt(Math.clamp(share * traffic, MIN_CHUNK_BYTES, MAX_CHUNK_BYTES))
                         .flip());
     }
 
+    private void onFetch(final long from, final long id, final long donor, final long offset, final int length) {
+        if (offset == 0) {
+            release(from);
+        }
+        if (offset == 0 && download != null && download.id == id) {
+            // The donor takes its snapshot at this position.
+            dropWaiting();
+            snapshots.put(from, new Snapshot(directory).withoutSyncs());
+        }
+        if (donor != self()) {
+            return;
+        }
+        if (offset == 0 && isSynchronized) {
+            beginDonation(from, id);
+        } else if (snapshots.containsKey(from)) {
+            continueDonation(from, id, offset, length);
+        } else {
+            // This member has given up its state. A call with a download's id ends that.
+            send(CALL, id, ByteBuffer.allocate(0));
+        }
+    }
+
     private void beginDonation(final long to, final long id) {
-        final byte[] rank = ByteBuffer.allocate(2 * Long.BYTES)
+        final byte[] rank = ByteBuffer.allocate(3 * Long.BYTES)
                 .putLong(ring)
                 .putLong(position)
+                .putLong(line)
                 .array();
         final Optional<SnapshotWriter> detached = listener.captureSnapshot();
         final Snapshot snapshot = new Snapshot(directory).withoutSyncs();
@@ -335,7 +386,7 @@ final class StateTransfer implements SegmentListener {
                     out.write(rank);
                     detached.orElse(listener::snapshot).writeTo(out);
                 });
-                sendChunk(snapshot, id, 0);
+                sendChunk(snapshot, id, 0, MIN_CHUNK_BYTES);
             } catch (final IOException | RuntimeException e) {
                 sendFailure(id, e);
             }
@@ -348,11 +399,11 @@ final class StateTransfer implements SegmentListener {
         }
     }
 
-    private void continueDonation(final long to, final long id, final long offset) {
+    private void continueDonation(final long to, final long id, final long offset, final int length) {
         try {
             final Snapshot snapshot = snapshots.get(to);
-            sendChunk(snapshot, id, offset);
-            if (offset + CHUNK_BYTES >= snapshot.length()) {
+            sendChunk(snapshot, id, offset, length);
+            if (offset + length >= snapshot.length()) {
                 release(to);
             }
         } catch (final IOException e) {
@@ -360,8 +411,9 @@ final class StateTransfer implements SegmentListener {
         }
     }
 
-    private void sendChunk(final Snapshot snapshot, final long id, final long offset) throws IOException {
-        final byte[] chunk = snapshot.read(offset, CHUNK_BYTES);
+    private void sendChunk(final Snapshot snapshot, final long id, final long offset, final int length)
+            throws IOException {
+        final byte[] chunk = snapshot.read(offset, length);
         send(
                 CHUNK,
                 id,
@@ -386,6 +438,7 @@ final class StateTransfer implements SegmentListener {
         final DataInputStream in = new DataInputStream(snapshot.open());
         ring = in.readLong();
         position = in.readLong();
+        line = in.readLong();
         listener.restore(in);
         release(self());
         download = null;
@@ -394,7 +447,9 @@ final class StateTransfer implements SegmentListener {
 
     private void synchronize() {
         isSynchronized = true;
-        recordView();
+        failedDonors.clear();
+        patience = FIRST_PATIENCE;
+        recordRing(view.isQuorate() ? group.ringSequence() : 0);
         while (!waiting.isEmpty() && !group.isEnded()) {
             waiting.remove().run();
         }
@@ -404,7 +459,7 @@ final class StateTransfer implements SegmentListener {
         }
     }
 
-    /** Calls another election if the donor hangs. This needs a thread, because the group may have no further event. */
+    /** Calls again if the donor hangs. This needs a thread, because the group may have no further event. */
     private void watch(final Download watched) {
         final long patienceNs = patience.toNanos();
         Thread.ofVirtual().name("gatun-transfer").start(() -> {
@@ -414,6 +469,7 @@ final class StateTransfer implements SegmentListener {
                 before = watched.received;
             }
             if (download == watched) {
+                patience = patience.multipliedBy(2);
                 send(CALL, watched.id, ByteBuffer.allocate(0));
             }
         });

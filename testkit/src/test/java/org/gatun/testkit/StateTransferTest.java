@@ -341,7 +341,7 @@ class StateTransferTest {
     }
 
     @Test
-    void shouldFailOnlyTheReceiverIfASnapshotFails() {
+    void shouldFailOnlyTheReceiverIfEverySnapshotFails() {
         final Process donor = new Process(1);
         donor.write();
         onSnapshot = () -> {
@@ -350,6 +350,66 @@ class StateTransferTest {
         final GatunException failure = assertThrows(GatunException.class, new Process(2).group::awaitClosed);
         assertTrue(failure.getCause().getMessage().contains("no space"), failure::toString);
         donor.write();
+    }
+
+    @Test
+    void shouldChooseAnotherDonorIfASnapshotFails() {
+        startOnEachNode();
+        final AtomicLong snapshots = new AtomicLong();
+        onSnapshot = () -> {
+            if (snapshots.incrementAndGet() == 1) {
+                throw new IllegalStateException("no space");
+            }
+        };
+        new Process(1);
+        awaitSameCount(1);
+    }
+
+    @Test
+    void shouldServeTheMajorityWhileAReturningMemberHangs() {
+        final Process majority = new Process(1);
+        majority.write();
+        final Process hanging = new Process(3, cluster.builder(3).pollByCaller().connect());
+        cluster.await(() -> hanging.gatun.poll(Duration.ZERO) == 0 && hanging.isSynchronized);
+        cluster.partition(3);
+        cluster.heal();
+        majority.write();
+        cluster.await(() -> hanging.gatun.poll(Duration.ZERO) == 0 && hanging.count == 2);
+        assertEquals(0, majority.restores);
+    }
+
+    @Test
+    void shouldPreferAReconnectedStateToOneThatHasHadNoMessage() {
+        final Process holder = new Process(1, cluster.builder(1).pollByCaller().connect());
+        holder.group.send(ByteBuffer.allocate(Long.BYTES).putLong(0, 1));
+        cluster.await(() -> holder.gatun.poll(Duration.ZERO) == 0 && holder.count == 1);
+        cluster.restartEngine(1);
+        final Process founder = new Process(2);
+        cluster.await(() -> founder.isSynchronized);
+        cluster.await(() -> holder.gatun.poll(Duration.ZERO) == 0 && holder.isSynchronized && founder.restores == 1);
+        assertEquals(List.of(1L, 1L), List.of(holder.count, founder.count));
+    }
+
+    @Test
+    void shouldPreferAReconnectedStateToAnOlderOne() {
+        final Process stale = new Process(1);
+        stale.write();
+        final Process holder = new Process(2, cluster.builder(2).pollByCaller().connect());
+        cluster.await(() -> holder.gatun.poll(Duration.ZERO) == 0 && holder.isSynchronized);
+        cluster.partition(1);
+        holder.group.send(ByteBuffer.allocate(Long.BYTES).putLong(0, 2));
+        cluster.await(() -> holder.gatun.poll(Duration.ZERO) == 0 && holder.count == 2);
+        cluster.partition(2);
+        cluster.restartEngine(2);
+
+        cluster.crash(3);
+        cluster.pause(1);
+        cluster.heal();
+        cluster.await(() -> holder.gatun.poll(Duration.ZERO) == 0
+                && holder.group.view().gap().isPresent());
+        cluster.resume(1);
+        cluster.await(() -> holder.gatun.poll(Duration.ZERO) == 0 && holder.isSynchronized && stale.count == 2);
+        assertEquals(2, holder.count);
     }
 
     @Test
