@@ -47,10 +47,11 @@ final class StateTransfer implements SegmentListener {
     private static final byte FETCH = 3;
     private static final byte CHUNK = 4;
     private static final byte FAILURE = 5;
-    /** Only one chunk is under way, so an ordinary message waits for no more than that. It is longer only under heavy traffic. */
+    /** Only one chunk is under way, so an ordinary message waits for no more than that. Only heavy traffic makes it more. */
     private static final int MIN_CHUNK_BYTES = 8192;
 
     private static final int MAX_CHUNK_BYTES = 1_000_000;
+    private static final int MAX_FETCH_BYTES = 32 * MAX_CHUNK_BYTES;
     private static final System.Logger LOGGER = System.getLogger("org.gatun.Group");
 
     private static final int EVENT_OVERHEAD_BYTES = 128;
@@ -78,6 +79,9 @@ final class StateTransfer implements SegmentListener {
 
     // The last call of this view, this member's answer to it or null, and the answers so far.
     private long callId;
+    /** Whether no call since the last merge has had all its answers. */
+    private boolean isMergeOpen;
+
     private StateAnswer ownAnswer;
     private final List<StateAnswer> answers = new ArrayList<>();
 
@@ -85,7 +89,7 @@ final class StateTransfer implements SegmentListener {
     private long ring;
     private long position;
     private long line;
-    /** The present ring, while this member is synchronized and quorate in it. Otherwise 0. */
+    /** The present ring while the state is in use, otherwise 0. */
     private long openRing;
 
     /** The transfer to this member. */
@@ -95,6 +99,8 @@ final class StateTransfer implements SegmentListener {
         volatile long received;
         /** The bytes that waited at the last request. */
         long waitingBefore;
+        /** The offset up to which chunks have been requested. */
+        long requested;
 
         Download(final long donor) {
             this.donor = donor;
@@ -133,14 +139,14 @@ final class StateTransfer implements SegmentListener {
                 onControl(keyOf(from), JoinedGroup.copy(message, offset, length).position((int) MAGIC.byteSize()));
                 return;
             }
-            final int step = view.isQuorate() ? 1 : 0;
+            final long quorateRing = quorateRing();
             if (isSynchronized) {
-                position += step;
+                count(quorateRing);
                 JoinedGroup.deliver(listener, from, message, offset, length);
             } else {
                 final ByteBuffer copy = JoinedGroup.copy(message, offset, length);
                 postpone(length, () -> {
-                    position += step;
+                    count(quorateRing);
                     listener.onMessage(from, copy);
                 });
             }
@@ -164,7 +170,9 @@ final class StateTransfer implements SegmentListener {
         // did.
         final boolean isMerge =
                 next.joined().stream().anyMatch(joined -> next.reasons().get(joined) != CpgReason.JOIN);
-        final boolean mayBeOutdated = isMerge && (openRing == 0 || !next.left().isEmpty());
+        final boolean mayBeOutdated =
+                isMerge && !(isSynchronized && view.isQuorate() && next.left().isEmpty());
+        isMergeOpen |= isMerge;
         onChange(
                 next,
                 () -> {
@@ -172,7 +180,7 @@ final class StateTransfer implements SegmentListener {
                     next.left().forEach(left -> forget(keyOf(left)));
                     if (mayBeOutdated) {
                         desynchronize();
-                    } else if (isMerge) {
+                    } else if (isMergeOpen && isSynchronized) {
                         call();
                     }
                 },
@@ -194,7 +202,7 @@ final class StateTransfer implements SegmentListener {
             view = next;
             update.run();
             if (isSynchronized) {
-                recordRing(view.isQuorate() ? group.ringSequence() : 0);
+                recordRing(quorateRing());
                 event.run();
                 return;
             }
@@ -214,9 +222,24 @@ final class StateTransfer implements SegmentListener {
         listener.onDisconnect();
     }
 
+    /** Returns the sequence number of the last view's ring, or 0 without quorum. */
+    private long quorateRing() {
+        return view.isQuorate() ? group.ringSequence() : 0;
+    }
+
+    private void count(final long quorateRing) {
+        if (quorateRing != 0) {
+            position++;
+            recordRing(quorateRing);
+            openRing = quorateRing;
+        }
+    }
+
     private void recordRing(final long present) {
-        ring = present == openRing ? ring : Math.max(ring, openRing);
-        openRing = present;
+        if (openRing != 0 && openRing != present) {
+            ring = Math.max(ring, openRing);
+            openRing = present;
+        }
     }
 
     /** Ends the transfers with a member that has left. */
@@ -265,7 +288,15 @@ final class StateTransfer implements SegmentListener {
     }
 
     private void call() {
-        send(CALL, ThreadLocalRandom.current().nextLong(), ByteBuffer.allocate(0));
+        callAndEnd(0);
+    }
+
+    /** Calls for answers, and ends the download with an id, whichever member has it. Thread-safe. */
+    private void callAndEnd(final long downloadId) {
+        send(
+                CALL,
+                ThreadLocalRandom.current().nextLong(),
+                ByteBuffer.allocate(Long.BYTES).putLong(0, downloadId));
     }
 
     private void onControl(final long from, final ByteBuffer message) throws IOException {
@@ -273,10 +304,10 @@ final class StateTransfer implements SegmentListener {
         final long id = message.getLong();
         final boolean isForDownload = download != null && download.id == id;
         if (kind == CALL) {
-            download = isForDownload ? null : download;
+            download = download != null && download.id == message.getLong() ? null : download;
             callId = id;
             answers.clear();
-            ownAnswer = new StateAnswer(self(), isSynchronized, view.isQuorate(), ring, position, line);
+            ownAnswer = new StateAnswer(self(), isSynchronized, view.isQuorate(), openRing != 0, ring, position, line);
             send(ANSWER, id, ownAnswer.encode());
         } else if (kind == ANSWER && ownAnswer != null && callId == id) {
             onAnswer(StateAnswer.decode(from, message));
@@ -293,6 +324,7 @@ final class StateTransfer implements SegmentListener {
 
     private void onAnswer(final StateAnswer answer) throws IOException {
         answers.add(answer);
+        isMergeOpen &= answers.size() < view.members().size();
         if (isSynchronized) {
             if (ownAnswer.isSynchronized() && answer.displaces(ownAnswer)) {
                 desynchronize();
@@ -340,13 +372,15 @@ final class StateTransfer implements SegmentListener {
     private void fetch() {
         final long traffic = download.received == 0 ? 0 : waitingBytes - download.waitingBefore;
         download.waitingBefore = download.received == 0 ? 0 : waitingBytes;
+        final int length = Math.clamp(share * traffic, MIN_CHUNK_BYTES, MAX_FETCH_BYTES);
+        download.requested += length;
         send(
                 FETCH,
                 download.id,
                 ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES)
                         .putLong(download.donor)
                         .putLong(download.received)
-                        .putInt(Math.clamp(share * traffic, MIN_CHUNK_BYTES, MAX_CHUNK_BYTES))
+                        .putInt(length)
                         .flip());
     }
 
@@ -367,13 +401,14 @@ final class StateTransfer implements SegmentListener {
         } else if (snapshots.containsKey(from)) {
             continueDonation(from, id, offset, length);
         } else {
-            // This member has given up its state. A call with a download's id ends that.
-            send(CALL, id, ByteBuffer.allocate(0));
+            // This member has given up its state.
+            callAndEnd(id);
         }
     }
 
     private void beginDonation(final long to, final long id) {
-        final byte[] rank = ByteBuffer.allocate(3 * Long.BYTES)
+        final byte[] rank = ByteBuffer.allocate(4 * Long.BYTES)
+                .putLong(openRing)
                 .putLong(ring)
                 .putLong(position)
                 .putLong(line)
@@ -386,7 +421,7 @@ final class StateTransfer implements SegmentListener {
                     out.write(rank);
                     detached.orElse(listener::snapshot).writeTo(out);
                 });
-                sendChunk(snapshot, id, 0, MIN_CHUNK_BYTES);
+                sendChunks(snapshot, id, 0, MIN_CHUNK_BYTES);
             } catch (final IOException | RuntimeException e) {
                 sendFailure(id, e);
             }
@@ -402,7 +437,7 @@ final class StateTransfer implements SegmentListener {
     private void continueDonation(final long to, final long id, final long offset, final int length) {
         try {
             final Snapshot snapshot = snapshots.get(to);
-            sendChunk(snapshot, id, offset, length);
+            sendChunks(snapshot, id, offset, length);
             if (offset + length >= snapshot.length()) {
                 release(to);
             }
@@ -411,16 +446,19 @@ final class StateTransfer implements SegmentListener {
         }
     }
 
-    private void sendChunk(final Snapshot snapshot, final long id, final long offset, final int length)
+    private void sendChunks(final Snapshot snapshot, final long id, final long offset, final int length)
             throws IOException {
-        final byte[] chunk = snapshot.read(offset, length);
-        send(
-                CHUNK,
-                id,
-                ByteBuffer.allocate(Long.BYTES + chunk.length)
-                        .putLong(snapshot.length())
-                        .put(chunk)
-                        .flip());
+        final long end = Math.min(offset + length, snapshot.length());
+        for (long at = offset; at < end; at += MAX_CHUNK_BYTES) {
+            final byte[] chunk = snapshot.read(at, (int) Math.min(end - at, MAX_CHUNK_BYTES));
+            send(
+                    CHUNK,
+                    id,
+                    ByteBuffer.allocate(Long.BYTES + chunk.length)
+                            .putLong(snapshot.length())
+                            .put(chunk)
+                            .flip());
+        }
     }
 
     private void sendFailure(final long id, final Exception failure) {
@@ -432,10 +470,13 @@ final class StateTransfer implements SegmentListener {
         snapshot.append(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
         download.received = snapshot.length();
         if (snapshot.length() < length) {
-            fetch();
+            if (download.received == download.requested) {
+                fetch();
+            }
             return;
         }
         final DataInputStream in = new DataInputStream(snapshot.open());
+        openRing = in.readLong();
         ring = in.readLong();
         position = in.readLong();
         line = in.readLong();
@@ -449,10 +490,10 @@ final class StateTransfer implements SegmentListener {
         isSynchronized = true;
         failedDonors.clear();
         patience = FIRST_PATIENCE;
-        recordRing(view.isQuorate() ? group.ringSequence() : 0);
         while (!waiting.isEmpty() && !group.isEnded()) {
             waiting.remove().run();
         }
+        recordRing(quorateRing());
         waitingBytes = 0;
         if (!group.isEnded()) {
             listener.onSynchronized(view);
@@ -470,7 +511,7 @@ final class StateTransfer implements SegmentListener {
             }
             if (download == watched) {
                 patience = patience.multipliedBy(2);
-                send(CALL, watched.id, ByteBuffer.allocate(0));
+                callAndEnd(watched.id);
             }
         });
     }

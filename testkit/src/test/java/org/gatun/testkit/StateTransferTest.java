@@ -399,17 +399,37 @@ class StateTransferTest {
         cluster.partition(1);
         holder.group.send(ByteBuffer.allocate(Long.BYTES).putLong(0, 2));
         cluster.await(() -> holder.gatun.poll(Duration.ZERO) == 0 && holder.count == 2);
-        cluster.partition(2);
         cluster.restartEngine(2);
-
-        cluster.crash(3);
-        cluster.pause(1);
         cluster.heal();
-        cluster.await(() -> holder.gatun.poll(Duration.ZERO) == 0
-                && holder.group.view().gap().isPresent());
-        cluster.resume(1);
+        cluster.await(() -> stale.view.isQuorate());
         cluster.await(() -> holder.gatun.poll(Duration.ZERO) == 0 && holder.isSynchronized && stale.count == 2);
         assertEquals(2, holder.count);
+    }
+
+    /** The member that leaves makes the calls of the merge void. */
+    @Test
+    void shouldKeepOneOfTwoQuorateLinesIfAMemberLeavesDuringTheirMerge() {
+        final Process first = new Process(1, cluster.builder(1).pollByCaller().connect());
+        final Process second = new Process(2);
+        final Process leaving = new Process(2);
+        cluster.await(
+                () -> first.gatun.poll(Duration.ZERO) == 0 && processes.stream().allMatch(one -> one.isSynchronized));
+        cluster.partition(1);
+        second.write();
+        second.write();
+        cluster.pause(2);
+        cluster.heal();
+        first.group.send(ByteBuffer.allocate(Long.BYTES).putLong(0, -1));
+        cluster.await(() -> first.gatun.poll(Duration.ZERO) == 0 && first.count == 1 && first.view.isQuorate());
+        cluster.resume(2);
+        cluster.await(() -> second.group.view().members().size() == 3);
+        leaving.kill();
+        cluster.await(() -> second.group.view().members().size() == 2);
+        cluster.await(() -> first.gatun.poll(Duration.ZERO) == 0
+                && first.isSynchronized
+                && second.isSynchronized
+                && first.hash == second.hash);
+        assertEquals(1, second.count);
     }
 
     @Test
