@@ -9,7 +9,6 @@ import java.util.function.Consumer;
 import org.gatun.Member;
 import org.gatun.coordination.client.ClientSession;
 import org.gatun.coordination.client.LockRequest;
-import org.gatun.coordination.wire.KeyValue;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.Request;
 import org.gatun.coordination.wire.Request.Op;
@@ -50,7 +49,7 @@ public final class DistributedLock {
      * process has it, and without a timeout the request then does not queue.
      *
      * @param timeout how long to wait for other holders. The store itself gets the first second to commit the request, and
-     *     a second to remove it
+     *     a second for each step of its removal
      * @return the grant, which the caller must close, or an empty value if others were ahead until the timeout
      * @throws org.gatun.GatunException TIMEOUT if the store has not committed the request, for example without a majority;
      *     or if it is closed or its state is lost
@@ -91,7 +90,7 @@ public final class DistributedLock {
             }
             final Reply place = await(session, request.enqueue(), startNs, Math.max(timeoutNs, MIN_CALL_TIMEOUT_NS));
             token = place.number();
-            if (!awaitTurn(session, request, place, startNs, timeoutNs) && withdraw(session, request)) {
+            if (!awaitTurn(session, request, place, startNs, timeoutNs)) {
                 return Optional.empty();
             }
             // The replies may be old, so only the lease shows that the request still exists.
@@ -112,52 +111,43 @@ public final class DistributedLock {
         }
     }
 
-    /** Returns whether a request has become the first within the timeout. */
+    /** Returns true when a request is the first, or false when it has left the queue after the timeout. */
     private boolean awaitTurn(
             final ClientSession session,
             final LockRequest request,
             final Reply first,
             final long startNs,
             final long timeoutNs)
-            throws InterruptedException {
-        try {
-            for (Reply place = first; !place.entries().isEmpty(); ) {
-                final String previous = place.entries().getFirst().key();
-                place = await(session, store.client.call(Request.await(previous, request.key)), startNs, timeoutNs);
+            throws InterruptedException, TimeoutException {
+        for (Reply place = first; !place.entries().isEmpty(); ) {
+            final Request next = Request.await(place.entries().getFirst().key(), request.key);
+            try {
+                place = await(session, store.client.call(next), startNs, timeoutNs);
+            } catch (final TimeoutException e) {
+                if (leaveBehind(session, request, next.key())) {
+                    return false;
+                }
+                place = await(session, store.client.call(next), System.nanoTime(), MIN_CALL_TIMEOUT_NS);
             }
-            return true;
-        } catch (final TimeoutException e) {
-            return false;
         }
+        return true;
     }
 
     /**
-     * Removes a request, unless it is the first by then. So the first request of a queue always gets the lock. Otherwise requests that
-     * are about to leave could refuse each other for ever.
-     *
-     * @return false if the request holds the lock
+     * Removes a request, unless its predecessor is gone. So the first request of a queue always gets the lock. Otherwise requests that are
+     * about to leave could refuse each other for ever.
      */
-    private boolean withdraw(final ClientSession session, final LockRequest request)
+    private boolean leaveBehind(final ClientSession session, final LockRequest request, final String predecessor)
             throws InterruptedException, TimeoutException {
-        final long startNs = System.nanoTime();
-        while (true) {
-            final String holder =
-                    await(session, store.client.call(holderQuery), startNs, MIN_CALL_TIMEOUT_NS).entries().stream()
-                            .map(KeyValue::key)
-                            .findFirst()
-                            .orElse("");
-            if (holder.equals(request.key)) {
-                return false;
-            }
-            try {
-                final Request deletion = new Request(Op.DELETE, request.key, Request.ANY).guardedBy(holder);
-                await(session, store.client.call(deletion), startNs, MIN_CALL_TIMEOUT_NS);
-                request.onDeleted();
-                return true;
-            } catch (final SessionEndedException e) {
-                // That holder has left, unless the session has really ended.
-                Store.checkOpen(session);
-            }
+        try {
+            final Request deletion = new Request(Op.DELETE, request.key, Request.ANY).guardedBy(predecessor);
+            await(session, store.client.call(deletion), System.nanoTime(), MIN_CALL_TIMEOUT_NS);
+            request.onDeleted();
+            return true;
+        } catch (final SessionEndedException e) {
+            // This is how the store refuses a write without its guard.
+            Store.checkOpen(session);
+            return false;
         }
     }
 
