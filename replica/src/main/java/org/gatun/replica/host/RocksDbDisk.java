@@ -112,7 +112,7 @@ final class RocksDbDisk implements Disk {
         try (Stream<Path> files = Files.list(directory)) {
             final Optional<Path> log = files.filter(file ->
                             file.toString().endsWith(".log") && file.toFile().length() > 0)
-                    .max(Comparator.comparing((Path file) -> file.toString().length())
+                    .max(Comparator.comparingInt((Path file) -> file.toString().length())
                             .thenComparing(Comparator.naturalOrder()));
             final byte[] bytes = log.isPresent() ? Files.readAllBytes(log.get()) : new byte[] {1};
             return IntStream.range((bytes.length - 1) / SECTOR_BYTES * SECTOR_BYTES, bytes.length)
