@@ -82,7 +82,9 @@ final class EngineAccess {
                 ": permission denied; only root, the engine's own user and the users listed in corosync's uidgid.d may connect";
             case EXIST -> ": this process is already a member";
             case NOT_SUPPORTED ->
-                ": this group needs a Gatun engine on this node, with this library's protocol version. Run gatun switch, or upgrade the engine and the jars to one release";
+                cause.getCause() != null
+                        ? ": " + cause.getCause().getMessage()
+                        : ": this group needs a Gatun engine on this node, with this library's protocol version. Run gatun switch, or upgrade the engine and the jars to one release";
             default -> "";
         };
         return new GatunException(operation + hint, cause.error(), cause);
