@@ -19,5 +19,5 @@ module org.gatun.client {
     uses org.gatun.spi.ReplicaProvider;
 
     provides org.gatun.GatunBuilder with
-            org.gatun.session.SessionBuilder;
+            org.gatun.impl.DefaultGatunBuilder;
 }

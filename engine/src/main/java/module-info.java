@@ -42,7 +42,7 @@ module org.gatun.engine {
             org.gatun.tools;
     exports org.gatun.engine.totem to
             org.gatun.tools;
-    exports org.gatun.engine.totem.srp.state to
+    exports org.gatun.engine.totem.srp.stats to
             org.gatun.tools;
     exports org.gatun.engine.transport to
             org.gatun.embedded,

@@ -9,6 +9,9 @@ module org.gatun.natives {
             org.gatun.tools;
     exports org.gatun.natives.crypto to
             org.gatun.engine;
+    exports org.gatun.natives.jit to
+            org.gatun.engine,
+            org.gatun.ipc;
     exports org.gatun.natives.knet to
             org.gatun.engine;
     exports org.gatun.natives.linux to

@@ -36,7 +36,7 @@ public final class Cpg extends ServiceClient {
     /** The highest flow control level that rejects multicasts. At this level, other requests wait in their queue. */
     private static final int MULTICAST_FLOW_CONTROL = 2;
 
-    private final CpgEvents events;
+    private final CpgEventDecoder events;
     private final int flags;
     private final int pid;
     private byte @Nullable [] group;
@@ -46,7 +46,7 @@ public final class Cpg extends ServiceClient {
         super(endpoint, "cpg", REQUEST_CAPACITY, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
         this.flags = flags;
         pid = Connector.pidAt(endpoint);
-        events = new CpgEvents(listener);
+        events = new CpgEventDecoder(listener);
         client.setFlowControlMax(MULTICAST_FLOW_CONTROL);
     }
 
@@ -327,7 +327,7 @@ public final class Cpg extends ServiceClient {
         Marshal.putCpgName(request, CpgMessages.REQUEST_GROUP, groupName);
         query("membership", CpgMessages.MEMBERSHIP_GET, CpgMessages.MEMBERSHIP_GET_LENGTH);
         // The engine does not set the reason fields in this response.
-        return CpgEvents.members(
+        return CpgEventDecoder.members(
                         response, CpgMessages.MEMBERSHIP_RECORDS, response.getInt(CpgMessages.MEMBERSHIP_COUNT))
                 .stream()
                 .map(m -> new CpgMember(m.nodeId(), m.pid(), CpgReason.UNDEFINED))

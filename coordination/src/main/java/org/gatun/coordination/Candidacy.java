@@ -7,7 +7,7 @@ import java.util.concurrent.ExecutionException;
 import org.gatun.GatunException;
 import org.gatun.coordination.client.JobThreads;
 import org.gatun.coordination.client.StoreClient;
-import org.gatun.coordination.wire.StoreLog;
+import org.gatun.coordination.runtime.StoreLog;
 import org.gatun.ipc.api.CsError;
 import org.gatun.spi.FullHeap;
 import org.jspecify.annotations.Nullable;

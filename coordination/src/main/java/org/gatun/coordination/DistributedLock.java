@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.gatun.Member;
-import org.gatun.coordination.client.ClientSession;
 import org.gatun.coordination.client.LockRequest;
+import org.gatun.coordination.client.SessionLease;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.Request;
 import org.gatun.coordination.wire.Request.Op;
@@ -67,7 +67,7 @@ public final class DistributedLock {
         final long startNs = System.nanoTime();
         final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         while (true) {
-            final ClientSession session = store.client.lockSession();
+            final SessionLease session = store.client.lockSession();
             try {
                 return tryAcquire(session, startNs, timeoutNs, onGrant);
             } catch (final SessionEndedException e) {
@@ -77,7 +77,7 @@ public final class DistributedLock {
     }
 
     private Optional<LockGrant> tryAcquire(
-            final ClientSession session, final long startNs, final long timeoutNs, final Consumer<LockGrant> onGrant)
+            final SessionLease session, final long startNs, final long timeoutNs, final Consumer<LockGrant> onGrant)
             throws InterruptedException {
         final LockRequest request = new LockRequest(session, prefix);
         long token = 0;
@@ -113,7 +113,7 @@ public final class DistributedLock {
 
     /** Returns true when a request is the first, or false when it has left the queue after the timeout. */
     private boolean awaitTurn(
-            final ClientSession session,
+            final SessionLease session,
             final LockRequest request,
             final Reply first,
             final long startNs,
@@ -137,7 +137,7 @@ public final class DistributedLock {
      * Removes a request, unless its predecessor is gone. So the first request of a queue always gets the lock. Otherwise requests that are
      * about to leave could refuse each other for ever.
      */
-    private boolean leaveBehind(final ClientSession session, final LockRequest request, final String predecessor)
+    private boolean leaveBehind(final SessionLease session, final LockRequest request, final String predecessor)
             throws InterruptedException, TimeoutException {
         try {
             final Request deletion = new Request(Op.DELETE, request.key, Request.ANY).guardedBy(predecessor);
@@ -161,7 +161,7 @@ public final class DistributedLock {
     }
 
     private static Reply await(
-            final ClientSession session, final CompletableFuture<Reply> call, final long startNs, final long timeoutNs)
+            final SessionLease session, final CompletableFuture<Reply> call, final long startNs, final long timeoutNs)
             throws InterruptedException, TimeoutException {
         try {
             return Store.await(session.bind(call), timeoutNs - (System.nanoTime() - startNs));

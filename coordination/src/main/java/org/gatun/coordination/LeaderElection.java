@@ -14,11 +14,11 @@ import org.gatun.GatunException;
 import org.gatun.Member;
 import org.gatun.coordination.client.JobThreads;
 import org.gatun.coordination.client.StoreClient;
+import org.gatun.coordination.runtime.StoreLog;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.Request;
 import org.gatun.coordination.wire.Request.Op;
 import org.gatun.coordination.wire.ReservedKeys;
-import org.gatun.coordination.wire.StoreLog;
 import org.gatun.spi.FullHeap;
 import org.jspecify.annotations.Nullable;
 

@@ -4,11 +4,11 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.gatun.coordination.client.ClientSession;
 import org.gatun.coordination.client.LockRequest;
+import org.gatun.coordination.client.SessionLease;
+import org.gatun.coordination.runtime.StoreLog;
 import org.gatun.coordination.wire.Reply;
 import org.gatun.coordination.wire.ReservedKeys;
-import org.gatun.coordination.wire.StoreLog;
 import org.gatun.ipc.api.CsError;
 
 /**
@@ -26,12 +26,12 @@ public final class LockGrant implements AutoCloseable {
     volatile boolean isResigning;
 
     private final Store store;
-    final ClientSession session;
+    final SessionLease session;
     private final LockRequest request;
     private final long fencingToken;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    LockGrant(final Store store, final ClientSession session, final LockRequest request, final long fencingToken) {
+    LockGrant(final Store store, final SessionLease session, final LockRequest request, final long fencingToken) {
         this.store = store;
         this.session = session;
         this.request = request;

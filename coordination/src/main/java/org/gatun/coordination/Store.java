@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.StateLostException;
-import org.gatun.coordination.client.ClientSession;
+import org.gatun.coordination.client.SessionLease;
 import org.gatun.coordination.client.StoreClient;
 import org.gatun.coordination.wire.KeyValue;
 import org.gatun.coordination.wire.Message;
@@ -239,7 +239,7 @@ public final class Store implements AutoCloseable {
     /** Opens a session, to which keys can belong. */
     public StoreSession openSession() {
         while (true) {
-            final ClientSession session = new ClientSession(client);
+            final SessionLease session = new SessionLease(client);
             try {
                 await(session.opened);
                 checkOpen(session);
@@ -370,7 +370,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** Throws the reason if a session has ended. */
-    static void checkOpen(final ClientSession session) {
+    static void checkOpen(final SessionLease session) {
         final GatunException reason = session.endReason();
         if (reason != null) {
             throw withCallerStack(reason);

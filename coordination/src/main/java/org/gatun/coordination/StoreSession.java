@@ -3,7 +3,7 @@ package org.gatun.coordination;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.gatun.coordination.client.ClientSession;
+import org.gatun.coordination.client.SessionLease;
 
 /**
  * The claim of a process to the keys that it {@linkplain Write#ownedBy owns}. The store deletes them when the session is
@@ -14,12 +14,12 @@ import org.gatun.coordination.client.ClientSession;
  * such as a restart of its engine or its server. Once it has ended, it never resumes. Thread-safe.
  */
 public final class StoreSession implements AutoCloseable {
-    final ClientSession session;
+    final SessionLease session;
 
     private final Duration timeout;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    StoreSession(final ClientSession session, final Duration timeout) {
+    StoreSession(final SessionLease session, final Duration timeout) {
         this.session = session;
         this.timeout = timeout;
     }

@@ -49,7 +49,7 @@ final class PackageCyclesTest {
                 .check(classes);
         noClasses()
                 .that()
-                .resideInAnyPackage("..coordination.server", "..coordination.wire")
+                .resideInAnyPackage("..coordination.server", "..coordination.wire", "..coordination.runtime")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.gatun.coordination", "..coordination.client")

@@ -11,15 +11,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import org.gatun.Gatun;
+import org.gatun.impl.DefaultGatun;
+import org.gatun.impl.SimulatedEndpoint;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.client.Connector;
 import org.gatun.ipc.client.IpcClient;
-import org.gatun.session.Session;
-import org.gatun.session.SimulatedEndpoint;
 import org.gatun.spi.DiskGate;
 import org.junit.jupiter.api.function.Executable;
 
-/** The sessions and programs of one node, from the start of its host until its crash. Thread-safe. */
+/** The instances and programs of one node, from the start of its host until its crash. Thread-safe. */
 final class Application implements SimulatedEndpoint {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
     private static final long EXIT_POLL_NS = 100_000;
@@ -30,12 +30,12 @@ final class Application implements SimulatedEndpoint {
     private final int node;
     private final NodeDisk disk;
     private final BiConsumer<String, Throwable> onFailure;
-    private final Queue<Gatun> sessions = new ConcurrentLinkedQueue<>();
+    private final Queue<Gatun> instances = new ConcurrentLinkedQueue<>();
     private final Map<Gatun, Integer> pids = new ConcurrentHashMap<>();
     private final Queue<Thread> programs = new ConcurrentLinkedQueue<>();
     private final AtomicInteger nextPid = new AtomicInteger(FIRST_PID);
 
-    /** The endpoint of one session and its replicas. */
+    /** The endpoint of one instance and its replicas. */
     private record SimulatedProcess(MemoryServer server, NodeDisk disk, int pid) implements Connector, DiskGate {
         @Override
         public IpcClient connect(final String service) throws IpcException {
@@ -75,26 +75,26 @@ final class Application implements SimulatedEndpoint {
     }
 
     @Override
-    public Gatun startSession(final Duration timeout, final boolean isPolledByCaller) {
+    public Gatun startInstance(final Duration timeout, final boolean isPolledByCaller) {
         final Connector process = newProcess();
-        final Gatun session = Session.start(process, server::newPoller, timeout, isPolledByCaller);
-        sessions.add(session);
-        pids.put(session, process.pid());
-        return session;
+        final Gatun instance = DefaultGatun.start(process, server::newPoller, timeout, isPolledByCaller);
+        instances.add(instance);
+        pids.put(instance, process.pid());
+        return instance;
     }
 
-    /** Kills the process of a session, and returns false if that is not one of this application. */
-    boolean kill(final Gatun session) {
-        final Integer pid = pids.get(session);
+    /** Kills the process of an instance, and returns false if that is not one of this application. */
+    boolean kill(final Gatun instance) {
+        final Integer pid = pids.get(instance);
         if (pid == null) {
             return false;
         }
         server.kill(pid);
         disk.onKill();
-        session.close();
+        instance.close();
         // A mailbox's own thread may have been the first to notice.
         final long startNs = System.nanoTime();
-        while (((Session) session).hasMailboxes()) {
+        while (((DefaultGatun) instance).hasMailboxes()) {
             if (System.nanoTime() - startNs > EXIT_TIMEOUT.toNanos()) {
                 throw new AssertionError("a listener of the killed process on node " + node + " does not return");
             }
@@ -120,11 +120,11 @@ final class Application implements SimulatedEndpoint {
         }
     }
 
-    /** Closes the sessions and waits for the programs to exit. Call after the server has crashed. */
+    /** Closes the instances and waits for the programs to exit. Call after the server has crashed. */
     void stop() {
         disk.onCrash();
         programs.forEach(Thread::interrupt);
-        sessions.forEach(Gatun::close);
+        instances.forEach(Gatun::close);
         programs.stream().filter(program -> program != Thread.currentThread()).forEach(this::join);
     }
 

@@ -16,13 +16,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.gatun.engine.runtime.ClientServer;
 import org.gatun.engine.service.ClientRequestDispatcher;
+import org.gatun.impl.EventPoller;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.client.ClientChannels;
 import org.gatun.ipc.client.IpcClient;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.gatun.ipc.server.RequestRateLimit;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.session.EventPoller;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -242,7 +242,7 @@ final class MemoryServer implements ClientServer {
     }
 
     /** Both ends of a connection, whose client runs as root. */
-    private final class Connection implements ClientChannels, ClientSession {
+    private final class Connection implements ClientChannels, ConnectedClient {
         /** The number of unread events that stands for a full event queue in shared memory. */
         private static final int BACKLOG_EVENTS = 4096;
 

@@ -50,7 +50,7 @@ class PortabilityTest {
                 .map(line -> line.split(" ")[0])
                 .toList();
         assertTrue(
-                classes.containsAll(List.of("org.gatun.engine.service.cpg.CpgService", "org.gatun.session.Session")));
+                classes.containsAll(List.of("org.gatun.engine.service.cpg.CpgService", "org.gatun.impl.DefaultGatun")));
         assertEquals(
                 List.of(), classes.stream().filter(FORBIDDEN.asMatchPredicate()).toList());
     }

@@ -152,9 +152,9 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
 
     private final class Service extends Nodes {
         /** By node id. Embedded servers run in the members. */
-        private final Map<Integer, LoadProcess> servers = new TreeMap<>();
+        private final Map<Integer, DrivenProcess> servers = new TreeMap<>();
         /** The clients besides the members, which only hold a lock. */
-        private final List<LoadProcess> extraClients = new ArrayList<>();
+        private final List<DrivenProcess> extraClients = new ArrayList<>();
 
         /** Without a configuration, Logback would write the peers' debug messages. */
         private final List<String> options = Stream.concat(
@@ -173,10 +173,10 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             } else if (contender != Contender.EMBEDDED) {
                 cluster.start();
                 network.hosts().forEach(host -> servers.put(host.index(), startServer(host)));
-                servers.values().forEach(LoadProcess::awaitReady);
+                servers.values().forEach(DrivenProcess::awaitReady);
             }
             network.hosts().forEach(host -> members.put(host.index(), startClient(host.index())));
-            members.values().forEach(LoadProcess::awaitReady);
+            members.values().forEach(DrivenProcess::awaitReady);
         }
 
         @Override
@@ -214,7 +214,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             return directory.resolve(Integer.toString(nodeId));
         }
 
-        private LoadProcess startServer(final Host host) {
+        private DrivenProcess startServer(final Host host) {
             final Path state = directoryOf(host.index());
             return switch (contender) {
                 case ETCD -> CoordinationServers.etcd(host, network.hosts(), state, etcd);
@@ -227,7 +227,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             return Stream.concat(options.stream(), Stream.of(heap)).toList();
         }
 
-        private LoadProcess startClient(final int nodeId) {
+        private DrivenProcess startClient(final int nodeId) {
             return contender == Contender.EMBEDDED
                     ? startMember(
                             nodeId,
@@ -237,15 +237,15 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
                     : startMember(nodeId, options);
         }
 
-        private LoadProcess startMember(final int nodeId, final List<String> jvm, final Path... paths) {
+        private DrivenProcess startMember(final int nodeId, final List<String> jvm, final Path... paths) {
             final List<String> arguments = new ArrayList<>(
                     List.of(cluster == null ? contender.name() : Contender.GATUN.name(), Integer.toString(nodeId)));
             Stream.of(paths).forEach(path -> arguments.add(path.toString()));
-            return LoadProcess.java(network.host(nodeId), jvm, CoordinationMember.class, arguments);
+            return DrivenProcess.java(network.host(nodeId), jvm, CoordinationMember.class, arguments);
         }
 
         private void listInSmallHeap(final Row row) {
-            try (LoadProcess client = startMember(1, optionsWith(SMALL_HEAP)).awaitReady()) {
+            try (DrivenProcess client = startMember(1, optionsWith(SMALL_HEAP)).awaitReady()) {
                 final long startNs = System.nanoTime();
                 final long bytes = Long.parseLong(client.request("list").result());
                 if (bytes != megabytes * 1_000_000L) {
@@ -257,11 +257,11 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
 
         private void warmUp(final double warmS) {
             members.values().forEach(member -> member.request("latency ALL " + warmS));
-            members.values().forEach(LoadProcess::result);
+            members.values().forEach(DrivenProcess::result);
         }
 
         private int leader() {
-            final Map<Integer, LoadProcess> asked = cluster == null || servers.isEmpty() ? members : servers;
+            final Map<Integer, DrivenProcess> asked = cluster == null || servers.isEmpty() ? members : servers;
             return asked.keySet().stream()
                     .filter(nodeId -> Boolean.parseBoolean(
                             asked.get(nodeId).request("leads").result()))
@@ -276,7 +276,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
         /** Loads one node at a time. The samples are those of the slowest. */
         private void latency(final Row row) {
             final Map<Metric, Double> values = new EnumMap<>(Metric.class);
-            for (final LoadProcess member : members.values()) {
+            for (final DrivenProcess member : members.values()) {
                 final Map<String, Double> own = member.numbers(
                         member.request("latency " + row + " " + seconds).result());
                 values.merge(Metric.P50_US, own.get("p50") / 1e3 / NODES, Double::sum);
@@ -293,7 +293,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             int holder = 1;
             acquire(row, members.get(holder));
             for (int i = 0; i < samplesMs.length; i++) {
-                final LoadProcess waiter = members.get(next(holder));
+                final DrivenProcess waiter = members.get(next(holder));
                 enqueue(row, waiter);
                 sleep(UNLOCK_QUEUE_S);
                 samplesMs[i] = handoverMs(row, waiter, Long.parseLong(request(holder, "unlock " + row)));
@@ -308,7 +308,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
         private void killEmbedded(final Row row) {
             final int leader = leader();
             final int victim = row == Row.KILL_LEADER ? leader : next(leader);
-            final LoadProcess waiter = members.get(next(next(leader)));
+            final DrivenProcess waiter = members.get(next(next(leader)));
             acquire(row, members.get(victim));
             enqueue(row, waiter);
             sleep(QUEUE_S);
@@ -332,9 +332,9 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             final int dead = next(leader);
             final int holderNode = round % 2 == 0 ? leader : next(dead);
             final int waiterNode = holderNode == leader ? next(dead) : leader;
-            final LoadProcess waiter = members.get(waiterNode);
+            final DrivenProcess waiter = members.get(waiterNode);
             final double leaseMs = leaseMs();
-            final Map<Row, LoadProcess> holders = new EnumMap<>(Row.class);
+            final Map<Row, DrivenProcess> holders = new EnumMap<>(Row.class);
             for (final Row row : failures) {
                 if (row == Row.HOST) {
                     holders.put(row, members.get(dead));
@@ -344,7 +344,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
                     holders.put(row, extraClients.getLast());
                 }
             }
-            extraClients.forEach(LoadProcess::awaitReady);
+            extraClients.forEach(DrivenProcess::awaitReady);
             holders.forEach(this::acquire);
             failures.forEach(row -> enqueue(row, waiter));
             final int renewalsPerLease = cluster == null ? 3 : 8;
@@ -367,7 +367,7 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
                     contender,
                     round,
                     Map.of(Metric.HANDOVER_MS, handoverMs(row, waiter, startNs), Metric.LEASE_MS, leaseMs)));
-            extraClients.forEach(LoadProcess::close);
+            extraClients.forEach(DrivenProcess::close);
             extraClients.clear();
         }
 
@@ -389,25 +389,25 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
             }
         }
 
-        private static void enqueue(final Row lock, final LoadProcess client) {
+        private static void enqueue(final Row lock, final DrivenProcess client) {
             client.request("lock " + lock).awaitReady();
         }
 
-        private void acquire(final Row lock, final LoadProcess client) {
+        private void acquire(final Row lock, final DrivenProcess client) {
             final long sinceNs = System.nanoTime();
             enqueue(lock, client);
             handoverMs(lock, client, sinceNs);
         }
 
         private static boolean holdsWithin(
-                final Row lock, final LoadProcess waiter, final long sinceNs, final double limitS) {
+                final Row lock, final DrivenProcess waiter, final long sinceNs, final double limitS) {
             final long deadlineNs = sinceNs + Math.round(limitS * 1e9);
             return Boolean.parseBoolean(
                     waiter.request("await " + lock + " " + deadlineNs).result());
         }
 
         /** Waits until the waiter has the lock. On Linux, all processes use the same clock. */
-        private static double handoverMs(final Row lock, final LoadProcess waiter, final long sinceNs) {
+        private static double handoverMs(final Row lock, final DrivenProcess waiter, final long sinceNs) {
             if (!holdsWithin(lock, waiter, sinceNs, MAX_HANDOVER_S)) {
                 throw new IllegalStateException("the waiter has no lock after " + MAX_HANDOVER_S + " s: " + lock.text);
             }
@@ -421,8 +421,8 @@ public final class CoordinationBenchmark extends ThreeNodeComparison {
 
         @Override
         public void close() {
-            extraClients.forEach(LoadProcess::close);
-            servers.values().forEach(LoadProcess::close);
+            extraClients.forEach(DrivenProcess::close);
+            servers.values().forEach(DrivenProcess::close);
             super.close();
         }
     }

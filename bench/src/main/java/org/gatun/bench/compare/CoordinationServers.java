@@ -18,7 +18,7 @@ final class CoordinationServers {
     private CoordinationServers() {}
 
     /** Starts a server with the timers of the distribution's {@code zoo_sample.cfg}, which limit a session to 40 s. */
-    static LoadProcess zooKeeper(
+    static DrivenProcess zooKeeper(
             final Host host, final List<Host> all, final Path directory, final List<String> jvmOptions) {
         final List<String> lines = new ArrayList<>(List.of(
                 "tickTime=2000",
@@ -36,15 +36,15 @@ final class CoordinationServers {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        return LoadProcess.java(host, jvmOptions, QuorumPeerMain.class, List.of(configuration.toString()));
+        return DrivenProcess.java(host, jvmOptions, QuorumPeerMain.class, List.of(configuration.toString()));
     }
 
     /** Starts a server with the default timers. */
-    static LoadProcess etcd(final Host host, final List<Host> all, final Path directory, final String program) {
+    static DrivenProcess etcd(final Host host, final List<Host> all, final Path directory, final String program) {
         final String clientUrl = "http://" + CLIENT_HOST + ":" + CLIENT_PORT;
         final String peers =
                 all.stream().map(peer -> peer.index() + "=" + peerUrl(peer)).collect(Collectors.joining(","));
-        return new LoadProcess(
+        return new DrivenProcess(
                 host,
                 List.of(
                         "setsid",

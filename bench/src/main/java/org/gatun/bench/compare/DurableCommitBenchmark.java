@@ -79,7 +79,7 @@ public final class DurableCommitBenchmark extends ThreeNodeComparison {
                 cluster.start();
             }
             network.hosts().forEach(this::start);
-            members.values().forEach(LoadProcess::awaitReady);
+            members.values().forEach(DrivenProcess::awaitReady);
         }
 
         @Override
@@ -110,7 +110,7 @@ public final class DurableCommitBenchmark extends ThreeNodeComparison {
             });
         }
 
-        private LoadProcess start(final Host host) {
+        private DrivenProcess start(final Host host) {
             final String id = Integer.toString(host.index());
             final List<String> arguments = new ArrayList<>(List.of(
                     cluster == null ? "raft" : "gatun",
@@ -119,7 +119,7 @@ public final class DurableCommitBenchmark extends ThreeNodeComparison {
             if (contender == Contender.EMBEDDED) {
                 arguments.add(cluster.engine(host.index()).configuration().toString());
             }
-            members.put(host.index(), LoadProcess.java(host, jvmOptions, ReplicaMember.class, arguments));
+            members.put(host.index(), DrivenProcess.java(host, jvmOptions, ReplicaMember.class, arguments));
             return members.get(host.index());
         }
 
@@ -134,7 +134,7 @@ public final class DurableCommitBenchmark extends ThreeNodeComparison {
 
         private void warmUp(final double warmS) {
             members.values().forEach(member -> member.request("rate " + warmS + " " + WARMUP_IN_FLIGHT));
-            members.values().forEach(LoadProcess::result);
+            members.values().forEach(DrivenProcess::result);
         }
 
         /** Runs a load, which receives the leader's node id, and records whether that node was replaced. */
@@ -168,7 +168,7 @@ public final class DurableCommitBenchmark extends ThreeNodeComparison {
         private int outage(final String row, final boolean killsEngine) {
             settle(follower(leader()));
             final int leader = leader();
-            final LoadProcess client =
+            final DrivenProcess client =
                     members.get(follower(leader)).request("outage").awaitReady();
             if (killsEngine) {
                 // The engine dies first, so that it cannot report the program's exit.

@@ -132,21 +132,21 @@ public final class FailoverBenchmark extends Comparison {
             add("all engines start", contender, round, Map.of(Metric.STARTUP_S, (System.nanoTime() - startNs) / 1e9));
             for (final Event event : events) {
                 restore(cluster);
-                final List<LoadProcess> observers = cluster.mix().nodeIds().stream()
+                final List<DrivenProcess> observers = cluster.mix().nodeIds().stream()
                         .filter(nodeId -> nodeId != victim.nodeId())
                         .map(nodeId -> measured.cpgload(nodeId, "rings", MeasuredRing.GROUP, observationS(event))
                                 .awaitReady())
                         .toList();
                 sleep(holdS() * (round - 1) / rounds);
                 add(event.text, contender, round, inject(event, victim, observers));
-                observers.forEach(LoadProcess::close);
+                observers.forEach(DrivenProcess::close);
             }
         }
     }
 
     /** Injects the fault, and measures the time until the last survivor sees a new ring, if the ring changes. */
     private Map<Metric, Double> inject(
-            final Event event, final EngineUnderTest victim, final List<LoadProcess> observers) {
+            final Event event, final EngineUnderTest victim, final List<DrivenProcess> observers) {
         // On Linux, the load generators use the same clock.
         final long sinceNs = System.nanoTime();
         event.action.accept(victim);
@@ -159,7 +159,7 @@ public final class FailoverBenchmark extends Comparison {
     }
 
     /** Returns when the program saw the ring that results from the fault, or empty if it saw none in time. */
-    private OptionalDouble ringNs(final LoadProcess observer, final Event event) {
+    private OptionalDouble ringNs(final DrivenProcess observer, final Event event) {
         for (String line = observer.readLine(); line != null; line = observer.readLine()) {
             final Map<String, Double> change = observer.numbers(line);
             if (!event.leaves || change.get("nodes") == nodes - 1) {

@@ -131,11 +131,11 @@ public final class HopBenchmark extends Comparison {
     }
 
     private Map<Metric, Double> measureTimes(final MeasuredRing measured, final List<Long> pids, final int rate) {
-        final List<LoadProcess> load = startLoad(measured, "-timed", rate, warmup, seconds);
+        final List<DrivenProcess> load = startLoad(measured, "-timed", rate, warmup, seconds);
         sleep(warmup);
         final long datagramsBefore = datagrams(pids);
         final ThreadCounters cpuBefore = ThreadCounters.cpuNs(pids);
-        final List<String> lines = load.stream().map(LoadProcess::result).toList();
+        final List<String> lines = load.stream().map(DrivenProcess::result).toList();
         final double datagrams = (double) datagrams(pids) - datagramsBefore;
         final double cpuUs = ThreadCounters.cpuNs(pids).since(cpuBefore) / 1e3;
 
@@ -148,7 +148,7 @@ public final class HopBenchmark extends Comparison {
         return values;
     }
 
-    private static List<LoadProcess> startLoad(
+    private static List<DrivenProcess> startLoad(
             final MeasuredRing measured, final String suffix, final int rate, final double warmS, final double loadS) {
         final Load load = new Load("poisson", MESSAGE_BYTES, warmS, loadS, 1_000_000 / rate);
         return IntStream.rangeClosed(1, (int) measured.pids().count())

@@ -11,7 +11,7 @@ import org.gatun.test.hosts.Network;
 final class JGroupsRing implements MeasuredRing {
     private final Network network;
     private final List<String> jvmOptions;
-    private final List<LoadProcess> members = new ArrayList<>();
+    private final List<DrivenProcess> members = new ArrayList<>();
 
     JGroupsRing(final Network network, final List<String> jvmOptions) {
         this.network = network;
@@ -21,8 +21,9 @@ final class JGroupsRing implements MeasuredRing {
     @Override
     public void start() {
         network.hosts()
-                .forEach(host -> members.add(LoadProcess.java(host, jvmOptions, JGroupsMember.class, arguments(host))));
-        members.forEach(LoadProcess::awaitReady);
+                .forEach(host ->
+                        members.add(DrivenProcess.java(host, jvmOptions, JGroupsMember.class, arguments(host))));
+        members.forEach(DrivenProcess::awaitReady);
     }
 
     private List<String> arguments(final Host host) {
@@ -30,7 +31,7 @@ final class JGroupsRing implements MeasuredRing {
     }
 
     @Override
-    public LoadProcess run(final int nodeId, final String group, final Load load) {
+    public DrivenProcess run(final int nodeId, final String group, final Load load) {
         return members.get(nodeId - 1)
                 .request(load.mode() + " " + load.bytes() + " " + load.warmS() + " " + load.seconds() + " "
                         + load.pauseUs());
@@ -45,12 +46,12 @@ final class JGroupsRing implements MeasuredRing {
 
     @Override
     public LongStream pids() {
-        return members.stream().mapToLong(LoadProcess::pid);
+        return members.stream().mapToLong(DrivenProcess::pid);
     }
 
     @Override
     public void close() {
-        members.forEach(LoadProcess::close);
+        members.forEach(DrivenProcess::close);
         try (network) {
             network.check();
         }

@@ -16,7 +16,7 @@ final class LibcpgRing implements MeasuredRing {
             CPrograms.buildLibcpgProgram(CheckoutPaths.root().resolve("bench/src/main/c/cpgload.c"));
     private final Cluster cluster;
     /** The programs stay in their groups until the end of a run, because a departure would add traffic to the next load. */
-    private final List<LoadProcess> programs = new ArrayList<>();
+    private final List<DrivenProcess> programs = new ArrayList<>();
     /** Gives each run new groups, because the engines may not yet have removed the members of the last one. */
     private int runs;
 
@@ -25,11 +25,11 @@ final class LibcpgRing implements MeasuredRing {
     }
 
     /** Starts {@code cpgload.c} on a node. */
-    LoadProcess cpgload(final int nodeId, final Object... arguments) {
+    DrivenProcess cpgload(final int nodeId, final Object... arguments) {
         final List<String> command = Stream.concat(Stream.of(program), Stream.of(arguments))
                 .map(Object::toString)
                 .toList();
-        programs.add(new LoadProcess(cluster.engine(nodeId).host(), command));
+        programs.add(new DrivenProcess(cluster.engine(nodeId).host(), command));
         return programs.getLast();
     }
 
@@ -39,7 +39,7 @@ final class LibcpgRing implements MeasuredRing {
     }
 
     @Override
-    public LoadProcess run(final int nodeId, final String group, final Load load) {
+    public DrivenProcess run(final int nodeId, final String group, final Load load) {
         final int nodes = cluster.engines().size();
         return cpgload(
                 nodeId, load.mode(), group + runs, load.bytes(), load.warmS(), load.seconds(), load.pauseUs(), nodes);
@@ -47,7 +47,7 @@ final class LibcpgRing implements MeasuredRing {
 
     @Override
     public void stopLoads() {
-        programs.forEach(LoadProcess::close);
+        programs.forEach(DrivenProcess::close);
         programs.clear();
         runs++;
     }

@@ -17,7 +17,7 @@ interface MeasuredRing extends RingPool.Ring {
      *
      * @param group the process group of the load; JGroups has only one
      */
-    LoadProcess run(int nodeId, String group, Load load);
+    DrivenProcess run(int nodeId, String group, Load load);
 
     /** Returns the number of memberships that each node has installed so far. */
     List<Long> memberships();

@@ -16,8 +16,8 @@ final class MinimalRing implements MeasuredRing {
     private final Path daemon = build("udporder.c");
     private final Path client = build("udpload.c");
     private final Network network;
-    private final List<LoadProcess> daemons = new ArrayList<>();
-    private final List<LoadProcess> programs = new ArrayList<>();
+    private final List<DrivenProcess> daemons = new ArrayList<>();
+    private final List<DrivenProcess> programs = new ArrayList<>();
 
     MinimalRing(final Network network) {
         this.network = network;
@@ -34,12 +34,12 @@ final class MinimalRing implements MeasuredRing {
             // Like an engine, each has its own session, and so its own share of CPU time.
             final List<String> command = new ArrayList<>(List.of("setsid", daemon.toString(), "" + host.index()));
             network.hosts().forEach(peer -> command.add(peer.ipv4()));
-            daemons.add(new LoadProcess(host, command).awaitReady());
+            daemons.add(new DrivenProcess(host, command).awaitReady());
         }
     }
 
     @Override
-    public LoadProcess run(final int nodeId, final String group, final Load load) {
+    public DrivenProcess run(final int nodeId, final String group, final Load load) {
         final List<String> command = Stream.of(
                         client,
                         load.mode(),
@@ -51,13 +51,13 @@ final class MinimalRing implements MeasuredRing {
                         daemons.size())
                 .map(Object::toString)
                 .toList();
-        programs.add(new LoadProcess(network.host(nodeId), command));
+        programs.add(new DrivenProcess(network.host(nodeId), command));
         return programs.getLast();
     }
 
     @Override
     public void stopLoads() {
-        programs.forEach(LoadProcess::close);
+        programs.forEach(DrivenProcess::close);
         programs.clear();
     }
 
@@ -68,13 +68,13 @@ final class MinimalRing implements MeasuredRing {
 
     @Override
     public LongStream pids() {
-        return daemons.stream().mapToLong(LoadProcess::pid);
+        return daemons.stream().mapToLong(DrivenProcess::pid);
     }
 
     @Override
     public void close() {
         stopLoads();
-        daemons.forEach(LoadProcess::close);
+        daemons.forEach(DrivenProcess::close);
         try (network) {
             network.check();
         }

@@ -157,10 +157,10 @@ public final class NetworkBenchmark extends Comparison {
 
     /** Runs a load on all nodes at once, and returns each node's output line. */
     private static List<String> runOnAll(final MeasuredRing measured, final int nodes, final Load load) {
-        final List<LoadProcess> processes = IntStream.rangeClosed(1, nodes)
+        final List<DrivenProcess> processes = IntStream.rangeClosed(1, nodes)
                 .mapToObj(node -> measured.run(node, MeasuredRing.GROUP + "-" + load.mode(), load))
                 .toList();
-        return processes.stream().map(LoadProcess::result).toList();
+        return processes.stream().map(DrivenProcess::result).toList();
     }
 
     /** Returns the most membership changes that any node has seen. */

@@ -12,12 +12,12 @@ final class PerfCounter implements AutoCloseable {
     static final String INSTRUCTIONS = "instructions";
     static final String SYSCALLS = "raw_syscalls:sys_enter";
 
-    private final LoadProcess perf;
+    private final DrivenProcess perf;
 
     PerfCounter(final String event, final List<Long> pids) {
         final String list = pids.stream().map(Object::toString).collect(Collectors.joining(","));
         // perf counts while the shell runs.
-        perf = new LoadProcess(command(event, "-p", list, "sh", "-c", "echo ready; read line")).awaitReady();
+        perf = new DrivenProcess(command(event, "-p", list, "sh", "-c", "echo ready; read line")).awaitReady();
     }
 
     /** Returns whether perf is installed and can count the event. Most virtual machines cannot count instructions. */

@@ -72,7 +72,7 @@ abstract class ThreeNodeComparison extends Comparison {
         final SwitchedNetwork network;
         final Path directory;
         /** The load generators, by node id. */
-        final Map<Integer, LoadProcess> members = new TreeMap<>();
+        final Map<Integer, DrivenProcess> members = new TreeMap<>();
 
         Nodes(final Contender contender) {
             this.contender = contender;
@@ -98,7 +98,7 @@ abstract class ThreeNodeComparison extends Comparison {
 
         @Override
         public void close() {
-            members.values().forEach(LoadProcess::close);
+            members.values().forEach(DrivenProcess::close);
             IoUtil.delete(directory.toFile(), false);
             if (cluster != null) {
                 cluster.close();

@@ -146,7 +146,7 @@ public final class WritersBenchmark extends Comparison {
         final String run = scenario + ", " + contender.text();
         final String group = MeasuredRing.GROUP + groups++;
         final List<Long> before = measured.memberships();
-        final List<LoadProcess> writers = (count == 1 ? IntStream.of(WRITER) : IntStream.rangeClosed(1, count))
+        final List<DrivenProcess> writers = (count == 1 ? IntStream.of(WRITER) : IntStream.rangeClosed(1, count))
                 .mapToObj(node -> measured.cpgload(node, "own", group, bytes, warmup, loadS, 0, count))
                 .toList();
         final Future<?> watchdog = watchdog(run, warmup + loadS);
@@ -165,7 +165,7 @@ public final class WritersBenchmark extends Comparison {
             return Map.of(Metric.FAILURES, 1.0);
         } finally {
             watchdog.cancel(false);
-            writers.forEach(LoadProcess::close);
+            writers.forEach(DrivenProcess::close);
         }
     }
 }

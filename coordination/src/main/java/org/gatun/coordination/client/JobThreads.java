@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.gatun.GatunException;
-import org.gatun.coordination.wire.StoreLog;
+import org.gatun.coordination.runtime.StoreLog;
 import org.gatun.ipc.api.CsError;
 
 /** The threads of a process's leaders, which must stop before its store closes. Thread-safe. */

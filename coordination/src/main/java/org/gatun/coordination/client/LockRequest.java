@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 public final class LockRequest {
     public final String key;
 
-    private final ClientSession session;
+    private final SessionLease session;
 
     private volatile PendingCalls.@Nullable Pending creation;
     private volatile boolean isReleased;
 
     /** Creates a request that is not sent yet, given the prefix of its queue. The caller must release it. */
-    public LockRequest(final ClientSession session, final String queue) {
+    public LockRequest(final SessionLease session, final String queue) {
         this.session = session;
         key = ReservedKeys.request(queue, session.key, session.client.sequence.incrementAndGet());
     }

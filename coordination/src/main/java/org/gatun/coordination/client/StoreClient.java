@@ -22,6 +22,8 @@ import org.gatun.GatunException;
 import org.gatun.Member;
 import org.gatun.StateLostException;
 import org.gatun.coordination.client.PendingCalls.Pending;
+import org.gatun.coordination.runtime.Scheduler;
+import org.gatun.coordination.runtime.StoreLog;
 import org.gatun.coordination.wire.Call;
 import org.gatun.coordination.wire.Channel;
 import org.gatun.coordination.wire.Message;
@@ -32,8 +34,6 @@ import org.gatun.coordination.wire.Request.Kind;
 import org.gatun.coordination.wire.Request.Op;
 import org.gatun.coordination.wire.ReservedKeys;
 import org.gatun.coordination.wire.Response;
-import org.gatun.coordination.wire.Scheduler;
-import org.gatun.coordination.wire.StoreLog;
 import org.gatun.coordination.wire.Wire;
 import org.gatun.ipc.api.CsError;
 import org.gatun.spi.FullHeap;
@@ -58,7 +58,7 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
     public final JobThreads jobs;
     public final Scheduler scheduler = new Scheduler("gatun-store", this::onFailure);
     /** The sessions that are open, or whose holders may still be stopping. Its monitor guards {@link #lockSession}. */
-    public final Set<ClientSession> sessions = ConcurrentHashMap.newKeySet();
+    public final Set<SessionLease> sessions = ConcurrentHashMap.newKeySet();
     /** Makes the keys of sessions and locks unique. */
     public final AtomicLong sequence = new AtomicLong();
     /** The number of restores in progress. Their uploads need the client to keep its server. */
@@ -78,7 +78,7 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
 
     private @Nullable ServerSelector selector;
     private @Nullable Channel channel;
-    private @Nullable ClientSession lockSession;
+    private @Nullable SessionLease lockSession;
     private @Nullable Pending ping;
     private long pingedNs = System.nanoTime();
     private long lastChannelId;
@@ -108,10 +108,10 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
     }
 
     /** Returns the session that all locks of this client share. */
-    public ClientSession lockSession() {
+    public SessionLease lockSession() {
         synchronized (sessions) {
             if (lockSession == null || !lockSession.isOpen()) {
-                lockSession = new ClientSession(this);
+                lockSession = new SessionLease(this);
             }
             return lockSession;
         }
@@ -270,7 +270,7 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
                 call.completeExceptionally(cause);
             }
         }
-        sessions.forEach(ClientSession::repair);
+        sessions.forEach(SessionLease::repair);
         StoreLog.log(Level.WARNING, name, "the heap was full, so this client repeats its pending calls");
     }
 
@@ -456,7 +456,7 @@ public final class StoreClient implements Mailbox.Listener, Channel.Owner {
         final boolean haveJobsStopped = jobs.close();
         final boolean isInterrupted = Thread.interrupted();
         synchronized (closing) {
-            final List<ClientSession> ending = List.copyOf(sessions);
+            final List<SessionLease> ending = List.copyOf(sessions);
             final long stoppedNs = System.nanoTime();
             if (stop(new GatunException("store " + name + " is closed", CsError.BAD_HANDLE))) {
                 // The application has not asked for a shutdown, so its other holders may still be at work.

@@ -22,6 +22,8 @@ import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.ReplicaStatus;
 import org.gatun.ReplicaStatus.Phase;
+import org.gatun.coordination.runtime.Scheduler;
+import org.gatun.coordination.runtime.StoreLog;
 import org.gatun.coordination.wire.Call;
 import org.gatun.coordination.wire.Message;
 import org.gatun.coordination.wire.Position;
@@ -32,8 +34,6 @@ import org.gatun.coordination.wire.Request.Kind;
 import org.gatun.coordination.wire.Request.Op;
 import org.gatun.coordination.wire.ReservedKeys;
 import org.gatun.coordination.wire.Response;
-import org.gatun.coordination.wire.Scheduler;
-import org.gatun.coordination.wire.StoreLog;
 import org.gatun.spi.Mailbox;
 import org.jspecify.annotations.Nullable;
 

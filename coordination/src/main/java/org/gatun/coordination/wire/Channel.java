@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.gatun.Member;
+import org.gatun.coordination.runtime.Scheduler;
 import org.gatun.spi.Mailbox;
 import org.jspecify.annotations.Nullable;
 

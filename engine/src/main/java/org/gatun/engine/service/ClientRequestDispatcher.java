@@ -12,7 +12,7 @@ import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 
 /**
  * The entry point from clients to the services. It authorizes connections, validates and dispatches requests, and sends
@@ -36,8 +36,8 @@ public final class ClientRequestDispatcher {
     private final MessageReader reader = new MessageReader();
     private final MessageWriter rejection = new MessageWriter();
     private boolean ready;
-    /** The statistics of each session, looked up only on rejections and disconnects. */
-    private final IdentityHashMap<ClientSession, ConnectionStatistics> connections = new IdentityHashMap<>();
+    /** The statistics of each client, looked up only on rejections and disconnects. */
+    private final IdentityHashMap<ConnectedClient, ConnectionStatistics> connections = new IdentityHashMap<>();
 
     private final StatisticsMap statistics;
     private long connectionsMade;
@@ -80,39 +80,39 @@ public final class ClientRequestDispatcher {
     }
 
     /** Called when an accepted client's connection is established. */
-    public void connected(final int serviceId, final ClientSession session) {
+    public void connected(final int serviceId, final ConnectedClient client) {
         final ServiceContext context = service(serviceId);
         if (context != null) {
-            connections.put(session, new ConnectionStatistics(statistics, serviceId, session, ++connectionsMade));
-            context.service.connected(session);
+            connections.put(client, new ConnectionStatistics(statistics, serviceId, client, ++connectionsMade));
+            context.service.connected(client);
         }
     }
 
     /** Called when a connection closes. Ignored if it was never {@link #connected} or is already disconnected. */
-    public void disconnected(final int serviceId, final ClientSession session) {
-        final ConnectionStatistics connection = connections.remove(session);
+    public void disconnected(final int serviceId, final ConnectedClient client) {
+        final ConnectionStatistics connection = connections.remove(client);
         final ServiceContext context = service(serviceId);
         if (connection != null && context != null) {
             connection.remove();
             connectionsClosed++;
-            context.service.disconnected(session);
+            context.service.disconnected(client);
         }
     }
 
-    boolean isConnected(final ClientSession session) {
-        return connections.containsKey(session);
+    boolean isConnected(final ConnectedClient client) {
+        return connections.containsKey(client);
     }
 
     /** Returns the open connections to the selected services. */
-    Stream<ClientSession> sessionsOf(final Predicate<Service> selected) {
+    Stream<ConnectedClient> clientsOf(final Predicate<Service> selected) {
         return connections.keySet().stream()
-                .filter(session -> selected.test(services[connections.get(session).serviceId].service));
+                .filter(client -> selected.test(services[connections.get(client).serviceId].service));
     }
 
     /** Rejects a request or dispatches it to its handler. The bytes must be a copy that the client cannot modify. */
     public void request(
             final int serviceId,
-            final ClientSession session,
+            final ConnectedClient client,
             final MemorySegment request,
             final long offset,
             final int length) {
@@ -121,7 +121,7 @@ public final class ClientRequestDispatcher {
             return;
         }
         if (length < RequestHeader.LENGTH) {
-            reject(null, session, CsError.INVALID_PARAM);
+            reject(null, client, CsError.INVALID_PARAM);
             return;
         }
         reader.wrap(request, offset, length);
@@ -130,16 +130,16 @@ public final class ClientRequestDispatcher {
         try {
             flowControl.evaluate();
             if (reserved < 0 || entry == null || length < entry.minimumLength()) {
-                reject(entry, session, CsError.INVALID_PARAM);
+                reject(entry, client, CsError.INVALID_PARAM);
             } else if (entry.flowControlled()
                     && ((reserved == 0 && entry.hasResponse()) || synchroniser.inProgress())) {
-                reject(entry, session, CsError.TRY_AGAIN);
+                reject(entry, client, CsError.TRY_AGAIN);
             } else {
                 // A request without a response cannot be retried, so it is queued beyond the send queue's capacity.
                 if (!entry.hasResponse()) {
                     flowControl.throttleNewClients();
                 }
-                entry.handler().accept(session, reader);
+                entry.handler().accept(client, reader);
             }
         } finally {
             // Release the reserved send queue capacity even if the handler throws, or it would be lost to all clients.
@@ -154,7 +154,7 @@ public final class ClientRequestDispatcher {
      * connections.
      */
     void disconnectAll(final int serviceId) {
-        for (final Map.Entry<ClientSession, ConnectionStatistics> entry : List.copyOf(connections.entrySet())) {
+        for (final Map.Entry<ConnectedClient, ConnectionStatistics> entry : List.copyOf(connections.entrySet())) {
             if (entry.getValue().serviceId == serviceId) {
                 disconnected(serviceId, entry.getKey());
             }
@@ -170,15 +170,15 @@ public final class ClientRequestDispatcher {
     }
 
     /** Counts a rejected request, and responds unless its entry, which is null if unknown, has no response. */
-    private void reject(final ClientRequestType entry, final ClientSession session, final CsError error) {
-        final ConnectionStatistics connection = connections.get(session);
+    private void reject(final ClientRequestType entry, final ConnectedClient client, final CsError error) {
+        final ConnectionStatistics connection = connections.get(client);
         if (connection != null && error == CsError.INVALID_PARAM) {
             connection.invalidRequests++;
         } else if (connection != null) {
             connection.overloads++;
         }
         if (entry == null || entry.hasResponse()) {
-            rejection.replyStatus(session, 0, error);
+            rejection.replyStatus(client, 0, error);
         }
     }
 

@@ -1,7 +1,7 @@
 package org.gatun.engine.service;
 
 import java.util.function.BiConsumer;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 
 /**
  * An entry in a service's table of client requests, whose index is the request id.
@@ -16,19 +16,19 @@ import org.gatun.ipc.server.ClientSession;
  *     send queue does not reject it, but stops its client.
  */
 public record ClientRequestType(
-        BiConsumer<ClientSession, MessageReader> handler,
+        BiConsumer<ConnectedClient, MessageReader> handler,
         int minimumLength,
         boolean flowControlled,
         boolean hasResponse) {
     /** Returns an entry for a request that is exempt from flow control. */
     public static ClientRequestType unthrottled(
-            final int minimumLength, final BiConsumer<ClientSession, MessageReader> handler) {
+            final int minimumLength, final BiConsumer<ConnectedClient, MessageReader> handler) {
         return new ClientRequestType(handler, minimumLength, /* flowControlled= */ false, /* hasResponse= */ true);
     }
 
     /** Returns an entry for a request that is subject to flow control. */
     public static ClientRequestType flowControlled(
-            final int minimumLength, final BiConsumer<ClientSession, MessageReader> handler) {
+            final int minimumLength, final BiConsumer<ConnectedClient, MessageReader> handler) {
         return new ClientRequestType(handler, minimumLength, /* flowControlled= */ true, /* hasResponse= */ true);
     }
 

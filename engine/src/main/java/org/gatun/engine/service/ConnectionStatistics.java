@@ -6,7 +6,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.gatun.ipc.server.IpcConnection;
 
 /**
@@ -21,16 +21,17 @@ final class ConnectionStatistics {
     long overloads;
 
     private final StatisticsMap map;
-    private final ClientSession session;
+    private final ConnectedClient client;
     private final String prefix;
     private final List<String> keys = new ArrayList<>();
 
     /** Adds the connection's keys to the map. The number distinguishes connections of the same process. */
-    ConnectionStatistics(final StatisticsMap map, final int serviceId, final ClientSession session, final long number) {
+    ConnectionStatistics(
+            final StatisticsMap map, final int serviceId, final ConnectedClient client, final long number) {
         this.map = map;
         this.serviceId = serviceId;
-        this.session = session;
-        this.prefix = "stats.ipcs.service" + serviceId + '.' + session.pid() + ".0x" + Long.toHexString(number) + '.';
+        this.client = client;
+        this.prefix = "stats.ipcs.service" + serviceId + '.' + client.pid() + ".0x" + Long.toHexString(number) + '.';
         addFromServer("queueing", ipc -> ConfigValue.ofI32(ipc.isQueueing() ? 1 : 0));
         addFromServer("queued", ipc -> ConfigValue.ofU32(ipc.queued()));
         add("invalid_request", () -> ConfigValue.ofU64(invalidRequests));
@@ -48,7 +49,7 @@ final class ConnectionStatistics {
 
     /** Adds a value that the IPC server keeps. A simulated client has none. */
     private void addFromServer(final String name, final Function<IpcConnection, ConfigValue> value) {
-        if (session instanceof final IpcConnection connection) {
+        if (client instanceof final IpcConnection connection) {
             add(name, () -> value.apply(connection));
         }
     }
@@ -62,7 +63,7 @@ final class ConnectionStatistics {
     void clear() {
         invalidRequests = 0;
         overloads = 0;
-        if (session instanceof final IpcConnection connection) {
+        if (client instanceof final IpcConnection connection) {
             connection.clearStatistics();
         }
     }

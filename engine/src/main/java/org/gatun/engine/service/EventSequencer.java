@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.TotemTunables;
 import org.gatun.engine.log.Loggers;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.slf4j.Logger;
 
 /**
@@ -53,7 +53,8 @@ public final class EventSequencer {
         VIEW
     }
 
-    private record Event(ClientSession session, Kind kind, boolean isContested, MemorySegment bytes, int headLength) {}
+    private record Event(
+            ConnectedClient connection, Kind kind, boolean isContested, MemorySegment bytes, int headLength) {}
 
     private static final class Client {
         private final ArrayDeque<Event> waiting = new ArrayDeque<>();
@@ -84,10 +85,10 @@ public final class EventSequencer {
     /** Makes all messages count as contested messages until the next report of quorum. */
     void contestMessages() {
         areMessagesContested = true;
-        manager.dispatcher().sessionsOf(Service::reportsQuorum).forEach(session -> {
-            final Client client = clients.computeIfAbsent(session.pid(), _ -> new Client());
+        manager.dispatcher().clientsOf(Service::reportsQuorum).forEach(connection -> {
+            final Client client = clients.computeIfAbsent(connection.pid(), _ -> new Client());
             client.isInformed |= !isQuorate;
-            client.isTracking |= manager.loaded().anyMatch(service -> service.isTrackingQuorum(session));
+            client.isTracking |= manager.loaded().anyMatch(service -> service.isTrackingQuorum(connection));
         });
     }
 
@@ -117,43 +118,43 @@ public final class EventSequencer {
     }
 
     /** Returns whether a query must find no quorum, because the process may still be reading contested messages. */
-    public boolean hidesQuorumFrom(final ClientSession session) {
-        final Client client = clientOf(session);
+    public boolean hidesQuorumFrom(final ConnectedClient connection) {
+        final Client client = clientOf(connection);
         return client != null
                 && (client.isInformed
                         || client.mayHaveUnreadContested
                         || client.waiting.stream().anyMatch(Event::isContested));
     }
 
-    /** Returns whether events wait for the process of a session. */
-    public boolean isDelaying(final ClientSession session) {
-        final Client client = clientOf(session);
+    /** Returns whether events wait for the process of a connection. */
+    public boolean isDelaying(final ConnectedClient connection) {
+        final Client client = clientOf(connection);
         return client != null && !client.waiting.isEmpty();
     }
 
-    private Client clientOf(final ClientSession session) {
-        return clients.isEmpty() ? null : clients.get(session.pid());
+    private Client clientOf(final ConnectedClient connection) {
+        return clients.isEmpty() ? null : clients.get(connection.pid());
     }
 
     /** Sends or queues an event that consists of a head, with its header, and a possibly empty body. The bytes are copied. */
     public void send(
-            final ClientSession session,
+            final ConnectedClient connection,
             final Kind kind,
             final MemorySegment head,
             final int headLength,
             final MemorySegment body,
             final long offset,
             final int length) {
-        final Client client = clientOf(session);
+        final Client client = clientOf(connection);
         final boolean isContested = areMessagesContested && kind == Kind.MESSAGE;
         if (client != null && isContested && !client.isInformed) {
             client.isInformed = true;
-            manager.loaded().forEach(service -> service.reportQuorumLoss(session.pid()));
+            manager.loaded().forEach(service -> service.reportQuorumLoss(connection.pid()));
         }
         if (client == null
                 || (client.waiting.isEmpty()
-                        && admit(session.pid(), client, kind, isContested, /* isOverdue= */ false))) {
-            session.event(head, 0, headLength, body, offset, length);
+                        && admit(connection.pid(), client, kind, isContested, /* isOverdue= */ false))) {
+            connection.event(head, 0, headLength, body, offset, length);
             return;
         }
         if (client.waiting.isEmpty()) {
@@ -163,7 +164,7 @@ public final class EventSequencer {
         final MemorySegment bytes = Arena.ofAuto().allocate((long) headLength + length, Long.BYTES);
         MemorySegment.copy(head, 0, bytes, 0, headLength);
         MemorySegment.copy(body, offset, bytes, headLength, length);
-        client.waiting.add(new Event(session, kind, isContested, bytes, headLength));
+        client.waiting.add(new Event(connection, kind, isContested, bytes, headLength));
         client.waitingBytes += bytes.byteSize() + EVENT_OVERHEAD;
         waitingBytes += bytes.byteSize() + EVENT_OVERHEAD;
         while (waitingBytes > CAPACITY) {
@@ -175,8 +176,8 @@ public final class EventSequencer {
     }
 
     /** Sends or queues an event of a quorum service, whose header has been written. */
-    public void sendQuorumEvent(final ClientSession session, final MessageWriter event) {
-        send(session, Kind.QUORUM, event.segment(), event.length(), event.segment(), 0, 0);
+    public void sendQuorumEvent(final ConnectedClient connection, final MessageWriter event) {
+        send(connection, Kind.QUORUM, event.segment(), event.length(), event.segment(), 0, 0);
     }
 
     /** Returns whether an event may be sent now, and if so records that it is. */
@@ -199,11 +200,11 @@ public final class EventSequencer {
     }
 
     private boolean hasUnread(final int pid, final Predicate<Service> services) {
-        return sessionsOf(pid, services).anyMatch(ClientSession::hasUnreadEvents);
+        return clientsOf(pid, services).anyMatch(ConnectedClient::hasUnreadEvents);
     }
 
-    private Stream<ClientSession> sessionsOf(final int pid, final Predicate<Service> services) {
-        return manager.dispatcher().sessionsOf(services).filter(session -> session.pid() == pid);
+    private Stream<ConnectedClient> clientsOf(final int pid, final Predicate<Service> services) {
+        return manager.dispatcher().clientsOf(services).filter(connection -> connection.pid() == pid);
     }
 
     /**
@@ -213,18 +214,20 @@ public final class EventSequencer {
      * @param next the event that is about to be sent, or {@code null}
      */
     private void disconnectIfMisled(final int pid, final Client client, final Event next) {
-        final List<ClientSession> readers = sessionsOf(pid, Service::deliversMessages)
-                .filter(session -> manager.loaded().noneMatch(service -> service.carriesQuorum(session)))
+        final List<ConnectedClient> readers = clientsOf(pid, Service::deliversMessages)
+                .filter(connection -> manager.loaded().noneMatch(service -> service.carriesQuorum(connection)))
                 .toList();
         final boolean isContestedNext = next != null && next.isContested;
         final boolean isMisled = isContestedNext
-                ? readers.contains(next.session) && client.mayHaveUnreadQuorum && hasUnread(pid, Service::reportsQuorum)
-                : client.mayHaveUnreadContested && readers.stream().anyMatch(ClientSession::hasUnreadEvents);
+                ? readers.contains(next.connection)
+                        && client.mayHaveUnreadQuorum
+                        && hasUnread(pid, Service::reportsQuorum)
+                : client.mayHaveUnreadContested && readers.stream().anyMatch(ConnectedClient::hasUnreadEvents);
         if (isMisled) {
             LOGGER.warn("Disconnecting a client that has not read its events since this node was cut off: pid={}", pid);
-            Stream.concat(readers.stream(), sessionsOf(pid, Service::reportsQuorum))
+            Stream.concat(readers.stream(), clientsOf(pid, Service::reportsQuorum))
                     .toList()
-                    .forEach(ClientSession::close);
+                    .forEach(ConnectedClient::close);
         }
     }
 
@@ -260,9 +263,9 @@ public final class EventSequencer {
             client.waitingSinceNs = nowNs;
             waitingBytes -= event.bytes.byteSize() + EVENT_OVERHEAD;
             client.waitingBytes -= event.bytes.byteSize() + EVENT_OVERHEAD;
-            if (manager.dispatcher().isConnected(event.session)) {
+            if (manager.dispatcher().isConnected(event.connection)) {
                 final int length = (int) event.bytes.byteSize() - event.headLength;
-                event.session.event(event.bytes, 0, event.headLength, event.bytes, event.headLength, length);
+                event.connection.event(event.bytes, 0, event.headLength, event.bytes, event.headLength, length);
             }
         }
     }

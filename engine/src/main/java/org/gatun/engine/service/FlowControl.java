@@ -14,7 +14,7 @@ final class FlowControl {
     private static final long RECHECK_NS = 1_000_000L;
 
     private final TotemGroupSender groups;
-    private final ClientSessionRegistry sessions;
+    private final ClientRegistry clients;
     private final ServiceContext[] services;
     private final Synchroniser synchroniser;
     private final ServiceTimers.Timer recheck;
@@ -23,12 +23,12 @@ final class FlowControl {
 
     FlowControl(
             final TotemGroupSender groups,
-            final ClientSessionRegistry sessions,
+            final ClientRegistry clients,
             final ServiceContext[] services,
             final Synchroniser synchroniser,
             final ServiceTimers timers) {
         this.groups = groups;
-        this.sessions = sessions;
+        this.clients = clients;
         this.services = services;
         this.synchroniser = synchroniser;
         this.recheck = timers.create(this::evaluate);
@@ -63,7 +63,7 @@ final class FlowControl {
     private void apply() {
         for (int id = 0; id < services.length; id++) {
             if (services[id] != null && services[id].service.socketName != null) {
-                sessions.setRate(id, rateOf(services[id].service));
+                clients.setRate(id, rateOf(services[id].service));
             }
         }
     }

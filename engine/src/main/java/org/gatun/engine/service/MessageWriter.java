@@ -7,7 +7,7 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.gatun.natives.memory.SegmentView;
 
 /**
@@ -99,20 +99,20 @@ public final class MessageWriter {
     }
 
     /** Sends the message as the response to a client's current or pending request. */
-    public void reply(final ClientSession session, final int id, final CsError error) {
+    public void reply(final ConnectedClient client, final int id, final CsError error) {
         putHeader(id, length, error);
-        session.respond(segment(), 0, length);
+        client.respond(segment(), 0, length);
     }
 
     /** Discards the message, and sends a response that consists of a header. */
-    public void replyStatus(final ClientSession session, final int id, final CsError error) {
+    public void replyStatus(final ConnectedClient client, final int id, final CsError error) {
         length = ResponseHeader.LENGTH;
-        reply(session, id, error);
+        reply(client, id, error);
     }
 
     /** Sends the message as an event. It can then be sent again to another client. */
-    public void sendEvent(final ClientSession session, final int id, final CsError error) {
+    public void sendEvent(final ConnectedClient client, final int id, final CsError error) {
         putHeader(id, length, error);
-        session.event(segment(), 0, length, segment(), 0, 0);
+        client.event(segment(), 0, length, segment(), 0, 0);
     }
 }

@@ -1,6 +1,6 @@
 package org.gatun.engine.service;
 
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 
 /**
  * Base class of an engine service, such as cpg or cmap. A service keeps replicated state, updates it from executive
@@ -70,7 +70,7 @@ public abstract class Service {
     }
 
     /** Returns whether a client has subscribed to those events. */
-    public boolean isTrackingQuorum(final ClientSession session) {
+    public boolean isTrackingQuorum(final ConnectedClient client) {
         return false;
     }
 
@@ -83,7 +83,7 @@ public abstract class Service {
     }
 
     /** Returns whether a client is one of this service, and needs no other connection to judge the quorum of its messages. */
-    public boolean carriesQuorum(final ClientSession session) {
+    public boolean carriesQuorum(final ConnectedClient client) {
         return false;
     }
 
@@ -94,8 +94,8 @@ public abstract class Service {
     public void resumeEvents() {}
 
     /** Called when a client has connected. */
-    public void connected(final ClientSession session) {}
+    public void connected(final ConnectedClient client) {}
 
-    /** Called when a client has disconnected. The session must not be used afterwards. */
-    public void disconnected(final ClientSession session) {}
+    /** Called when a client has disconnected. The client must not be used afterwards. */
+    public void disconnected(final ConnectedClient client) {}
 }

@@ -49,7 +49,7 @@ public final class ServiceManager implements TotemGroupListener {
     final ReloadBarrier reloadBarrier;
     final EventSequencer sequencer;
 
-    private final ClientSessionRegistry sessions;
+    private final ClientRegistry clients;
     private final ServiceContext[] services = new ServiceContext[SERVICES_MAX];
     private final MemberCmapKeys memberKeys;
     private final RuntimeTriggerKeys runtimeKeys;
@@ -74,14 +74,14 @@ public final class ServiceManager implements TotemGroupListener {
      */
     public ServiceManager(
             final TotemGroupSender groups,
-            final ClientSessionRegistry sessions,
+            final ClientRegistry clients,
             final ConfigMap config,
             final NodeDirectory nodes,
             final EngineControl control,
             final StatisticsMap statistics,
             final LongSupplier clock) {
         this.groups = groups;
-        this.sessions = sessions;
+        this.clients = clients;
         this.config = config;
         this.nodes = nodes;
         this.control = control;
@@ -91,7 +91,7 @@ public final class ServiceManager implements TotemGroupListener {
         this.sequencer = new EventSequencer(this);
         this.memberKeys = new MemberCmapKeys(config, nodes);
         this.synchroniser = new Synchroniser(groups, this::onSyncStarted, this::onSyncCompleted);
-        this.flowControl = new FlowControl(groups, sessions, services, synchroniser, timers);
+        this.flowControl = new FlowControl(groups, clients, services, synchroniser, timers);
         this.dispatcher = new ClientRequestDispatcher(services, groups, config, synchroniser, flowControl, statistics);
         this.runtimeKeys = new RuntimeTriggerKeys(config, groups, control, statistics);
     }
@@ -130,7 +130,7 @@ public final class ServiceManager implements TotemGroupListener {
         service.start(services[id]);
         LOGGER.info(LogMarkers.NOTICE, "Service engine loaded: {} [{}]", service.fullName, id);
         if (service.socketName != null) {
-            sessions.open(id, service.socketName);
+            clients.open(id, service.socketName);
         }
     }
 
@@ -163,7 +163,7 @@ public final class ServiceManager implements TotemGroupListener {
             dispatcher.disconnectAll(service.id);
             services[service.id] = null;
             if (service.socketName != null) {
-                sessions.close(service.id);
+                clients.close(service.id);
             }
             LOGGER.info(LogMarkers.NOTICE, "Service engine unloaded: {}", service.fullName);
         }

@@ -70,11 +70,11 @@ final class ClientRequestDispatcherTest {
     @Test
     void shouldRejectInvalidRequests() {
         formRing();
-        final TestSession session = node.connect(CPG, 100);
-        assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(15, 16)));
-        assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(-7, 16)));
-        assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, request(CpgMessages.JOIN, 160)));
-        assertRejected(CsError.INVALID_PARAM, node.call(CPG, session, MemorySegment.ofArray(new byte[8])));
+        final TestConnection client = node.connect(CPG, 100);
+        assertRejected(CsError.INVALID_PARAM, node.call(CPG, client, request(15, 16)));
+        assertRejected(CsError.INVALID_PARAM, node.call(CPG, client, request(-7, 16)));
+        assertRejected(CsError.INVALID_PARAM, node.call(CPG, client, request(CpgMessages.JOIN, 160)));
+        assertRejected(CsError.INVALID_PARAM, node.call(CPG, client, MemorySegment.ofArray(new byte[8])));
         assertEquals(
                 4,
                 node.statistics()
@@ -86,12 +86,12 @@ final class ClientRequestDispatcherTest {
     @Test
     void shouldReturnTryAgainOnlyForFlowControlledRequestsWhenQueueIsFull() {
         formRing();
-        final TestSession session = node.connect(CPG, 100);
+        final TestConnection client = node.connect(CPG, 100);
         node.ring().capacity(0);
-        assertRejected(CsError.TRY_AGAIN, node.call(CPG, session, request(CpgMessages.JOIN, 168)));
+        assertRejected(CsError.TRY_AGAIN, node.call(CPG, client, request(CpgMessages.JOIN, 168)));
         assertEquals(
                 CpgMessages.LOCAL_GET_RESPONSE,
-                ResponseHeader.id(node.call(CPG, session, request(CpgMessages.LOCAL_GET, 16)), 0));
+                ResponseHeader.id(node.call(CPG, client, request(CpgMessages.LOCAL_GET, 16)), 0));
         assertEquals(
                 1, node.statistics().get("stats.ipcs.service2.100.0x1.overload").asLong());
     }
@@ -99,9 +99,9 @@ final class ClientRequestDispatcherTest {
     @Test
     void shouldReturnTryAgainDuringSynchronisation() {
         formRing();
-        final TestSession session = node.connect(CPG, 100);
+        final TestConnection client = node.connect(CPG, 100);
         ring.install(1);
-        assertRejected(CsError.TRY_AGAIN, node.call(CPG, session, request(CpgMessages.JOIN, 168)));
+        assertRejected(CsError.TRY_AGAIN, node.call(CPG, client, request(CpgMessages.JOIN, 168)));
         assertEquals(0, node.ring().reserved());
     }
 
@@ -110,27 +110,27 @@ final class ClientRequestDispatcherTest {
         final TestNode other = new TestNode(ring, 2, new Service(CPG, "failing", "a service that fails", "failing") {
             @Override
             public void start(final ServiceContext context) {
-                context.onRequests(ClientRequestType.flowControlled(RequestHeader.LENGTH, (session, request) -> {
+                context.onRequests(ClientRequestType.flowControlled(RequestHeader.LENGTH, (client, request) -> {
                     throw new IllegalStateException("simulated bug");
                 }));
             }
         });
         ring.install(1, 2);
         ring.run();
-        final TestSession session = other.connect(CPG, 100);
-        assertThrows(IllegalStateException.class, () -> other.request(CPG, session, request(0, 16)));
+        final TestConnection client = other.connect(CPG, 100);
+        assertThrows(IllegalStateException.class, () -> other.request(CPG, client, request(0, 16)));
         assertEquals(0, other.ring().reserved());
     }
 
     @Test
     void shouldNeverRespondToMulticast() {
         formRing();
-        final TestSession session = node.connect(CPG, 100);
-        node.request(CPG, session, request(CpgMessages.MULTICAST, 45));
-        node.request(CPG, session, request(CpgMessages.MULTICAST, 20));
+        final TestConnection client = node.connect(CPG, 100);
+        node.request(CPG, client, request(CpgMessages.MULTICAST, 45));
+        node.request(CPG, client, request(CpgMessages.MULTICAST, 20));
         ring.install(1);
-        node.request(CPG, session, request(CpgMessages.MULTICAST, 45));
-        assertTrue(session.responses().isEmpty());
+        node.request(CPG, client, request(CpgMessages.MULTICAST, 45));
+        assertTrue(client.responses().isEmpty());
     }
 
     @Test
@@ -140,7 +140,7 @@ final class ClientRequestDispatcherTest {
             @Override
             public void start(final ServiceContext context) {
                 context.onRequests(new ClientRequestType(
-                        (session, request) -> handled[0]++,
+                        (client, request) -> handled[0]++,
                         RequestHeader.LENGTH,
                         /* flowControlled= */ true,
                         /* hasResponse= */ false));
@@ -152,27 +152,27 @@ final class ClientRequestDispatcherTest {
         other.ring().level(SendQueueLevel.CRITICAL);
         other.request(CPG, other.connect(CPG, 100), request(0, 16));
         // A connection that is made after the others were switched off starts unthrottled.
-        other.sessions().setRate(CPG, RequestRateLimit.NORMAL);
+        other.clients().setRate(CPG, RequestRateLimit.NORMAL);
         other.request(CPG, other.connect(CPG, 101), request(0, 16));
         assertEquals(2, handled[0]);
-        assertEquals(RequestRateLimit.OFF_2, other.sessions().rate(CPG));
+        assertEquals(RequestRateLimit.OFF_2, other.clients().rate(CPG));
     }
 
     @Test
     void shouldThrottleClientsWhileSynchronisingOrQueueIsCritical() {
         ring.install(1);
-        assertEquals(RequestRateLimit.OFF_2, node.sessions().rate(CPG));
+        assertEquals(RequestRateLimit.OFF_2, node.clients().rate(CPG));
         assertEquals(Long.MAX_VALUE, node.manager().timers().nextDeadlineNs(), "a synchronisation is not polled");
         ring.run();
-        assertEquals(RequestRateLimit.FAST, node.sessions().rate(CPG));
+        assertEquals(RequestRateLimit.FAST, node.clients().rate(CPG));
         node.ring().level(SendQueueLevel.CRITICAL);
-        final TestSession session = node.connect(CPG, 100);
-        node.request(CPG, session, request(CpgMessages.LOCAL_GET, 16));
-        assertEquals(RequestRateLimit.OFF_2, node.sessions().rate(CPG));
+        final TestConnection client = node.connect(CPG, 100);
+        node.request(CPG, client, request(CpgMessages.LOCAL_GET, 16));
+        assertEquals(RequestRateLimit.OFF_2, node.clients().rate(CPG));
         node.ring().level(SendQueueLevel.GOOD);
         assertTrue(node.manager().timers().nextDeadlineNs() <= 1_000_000L);
         node.doWork(2_000_000L);
-        assertEquals(RequestRateLimit.NORMAL, node.sessions().rate(CPG));
+        assertEquals(RequestRateLimit.NORMAL, node.clients().rate(CPG));
         assertEquals(Long.MAX_VALUE, node.manager().timers().nextDeadlineNs());
     }
 
@@ -188,7 +188,7 @@ final class ClientRequestDispatcherTest {
         assertEquals(1, node.config().getU32("runtime.members.1.join_count", 0));
 
         node.manager().stop(() -> node.control().add("stopped"));
-        assertEquals(List.of("open 2 cpg", "close 2"), node.sessions().calls());
+        assertEquals(List.of("open 2 cpg", "close 2"), node.clients().calls());
         assertEquals(ClientRequestDispatcher.NO_SERVICE, dispatcher.accept(CPG, 0, 0));
         // The token visit during which stop was requested may already have finished sending.
         node.ring().visit();

@@ -43,7 +43,7 @@ final class ServiceFuzzTest {
 
     private final TestRing ring = new TestRing();
     private final List<TestNode> nodes = new ArrayList<>();
-    private final TestSession[] sessions = new TestSession[SERVICES.length];
+    private final TestConnection[] clients = new TestConnection[SERVICES.length];
     private int pid;
     private long nowNs;
 
@@ -69,7 +69,7 @@ final class ServiceFuzzTest {
         ring.install(1, NODES);
         runUntilIdle();
         assertEquals(0, nodes.get(0).ring().reserved());
-        final TestSession late = nodes.get(0).connect(CpgService.ID, 1);
+        final TestConnection late = nodes.get(0).connect(CpgService.ID, 1);
         final MemorySegment join = MemorySegment.ofArray(new byte[CpgMessages.JOIN_LENGTH]);
         CpgMessages.putJoin(join, 0, new byte[] {'l', 'a', 't', 'e'}, 1, 0);
         assertEquals(CsError.OK.code(), ResponseHeader.error(nodes.get(0).call(CpgService.ID, late, join), 0));
@@ -113,10 +113,10 @@ final class ServiceFuzzTest {
 
     private void connect(final int index) {
         if (nodes.get(0).manager().dispatcher().accept(SERVICES[index], 0, 0) == ClientRequestDispatcher.ACCEPTED) {
-            sessions[index] = nodes.get(0).connect(SERVICES[index], ++pid);
-            sessions[index].discardEvents();
+            clients[index] = nodes.get(0).connect(SERVICES[index], ++pid);
+            clients[index].discardEvents();
         } else {
-            sessions[index] = null;
+            clients[index] = null;
         }
     }
 
@@ -141,8 +141,8 @@ final class ServiceFuzzTest {
                 advance(UNIT_NS * input.u8());
             }
             default -> {
-                if (sessions[index] != null) {
-                    nodes.get(0).manager().dispatcher().disconnected(SERVICES[index], sessions[index]);
+                if (clients[index] != null) {
+                    nodes.get(0).manager().dispatcher().disconnected(SERVICES[index], clients[index]);
                 }
                 connect(index);
             }
@@ -176,8 +176,8 @@ final class ServiceFuzzTest {
     }
 
     private void request(final int index, final int id, final byte[] body) {
-        final TestSession session = sessions[index];
-        if (session == null || SERVICES[index] == CpgService.ID && id == CpgMessages.ZERO_COPY_ALLOC) {
+        final TestConnection client = clients[index];
+        if (client == null || SERVICES[index] == CpgService.ID && id == CpgMessages.ZERO_COPY_ALLOC) {
             // Skipped: this request maps and deletes a file, and the fuzzer could name any file on this machine.
             return;
         }
@@ -185,8 +185,8 @@ final class ServiceFuzzTest {
         System.arraycopy(body, 0, message, RequestHeader.LENGTH, body.length);
         final MemorySegment segment = MemorySegment.ofArray(message);
         RequestHeader.put(segment, 0, id, message.length);
-        final int before = session.responses().size();
-        nodes.get(0).manager().dispatcher().request(SERVICES[index], session, segment, 0, message.length);
-        assertTrue(session.responses().size() <= before + 1, "two responses to one request");
+        final int before = client.responses().size();
+        nodes.get(0).manager().dispatcher().request(SERVICES[index], client, segment, 0, message.length);
+        assertTrue(client.responses().size() <= before + 1, "two responses to one request");
     }
 }

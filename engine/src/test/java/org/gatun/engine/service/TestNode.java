@@ -20,7 +20,7 @@ import org.gatun.ipc.api.CsError;
 /** The services of one node on a {@link TestRing}, with a fake engine that records control calls. */
 public final class TestNode implements NodeDirectory, EngineControl, LogControl {
     private final TestRing.Node ring;
-    private final FakeSessionRegistry sessions = new FakeSessionRegistry();
+    private final FakeClientRegistry clients = new FakeClientRegistry();
     private final ConfigMap config = new ConfigMap();
     private final StatisticsMap statistics = new StatisticsMap();
     private final ServiceManager manager;
@@ -34,7 +34,7 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
 
     public TestNode(final TestRing ring, final int nodeId, final Service... services) {
         this.ring = ring.add(nodeId);
-        this.manager = new ServiceManager(this.ring, sessions, config, this, this, statistics, () -> nowNs);
+        this.manager = new ServiceManager(this.ring, clients, config, this, this, statistics, () -> nowNs);
         this.ring.listener(manager);
         for (final Service service : services) {
             manager.load(service);
@@ -51,8 +51,8 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
         return ring;
     }
 
-    public FakeSessionRegistry sessions() {
-        return sessions;
+    public FakeClientRegistry clients() {
+        return clients;
     }
 
     public ConfigMap config() {
@@ -73,30 +73,30 @@ public final class TestNode implements NodeDirectory, EngineControl, LogControl 
     }
 
     /** Connects a client and fails the test if the dispatcher rejects it. */
-    public TestSession connect(final int serviceId, final int pid) {
-        return connect(serviceId, new TestSession(pid));
+    public TestConnection connect(final int serviceId, final int pid) {
+        return connect(serviceId, new TestConnection(pid));
     }
 
-    public TestSession connect(final int serviceId, final TestSession session) {
+    public TestConnection connect(final int serviceId, final TestConnection client) {
         final int result = manager.dispatcher().accept(serviceId, 0, 0);
         if (result != ClientRequestDispatcher.ACCEPTED) {
             throw new AssertionError("refused: " + result);
         }
-        manager.dispatcher().connected(serviceId, session);
-        return session;
+        manager.dispatcher().connected(serviceId, client);
+        return client;
     }
 
-    /** Submits a request. Any response is recorded in the session. */
-    public void request(final int serviceId, final TestSession session, final MemorySegment request) {
+    /** Submits a request. Any response is recorded in the client. */
+    public void request(final int serviceId, final TestConnection client, final MemorySegment request) {
         final MemorySegment copy = Arena.ofAuto().allocate(request.byteSize() + 3);
         MemorySegment.copy(request, 0, copy, 3, request.byteSize());
-        manager.dispatcher().request(serviceId, session, copy, 3, (int) request.byteSize());
+        manager.dispatcher().request(serviceId, client, copy, 3, (int) request.byteSize());
     }
 
     /** Submits a request and returns its response. */
-    public MemorySegment call(final int serviceId, final TestSession session, final MemorySegment request) {
-        request(serviceId, session, request);
-        return session.response();
+    public MemorySegment call(final int serviceId, final TestConnection client, final MemorySegment request) {
+        request(serviceId, client, request);
+        return client.response();
     }
 
     @Override

@@ -24,7 +24,7 @@ import org.gatun.natives.memory.SegmentView;
  * limit. A client that exceeds the limit is disconnected and reported to {@link IpcServerListener}. Responses use a
  * separate channel.
  */
-public abstract class IpcConnection implements ClientSession {
+public abstract class IpcConnection implements ConnectedClient {
     /**
      * How long the remaining requests of a disconnected client are still served. Other clients learn of the disconnect
      * only afterwards.

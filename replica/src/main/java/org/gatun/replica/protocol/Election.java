@@ -12,7 +12,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.gatun.Member;
 import org.gatun.replica.log.LogClock;
-import org.gatun.replica.log.Refusal;
+import org.gatun.replica.log.RefusalReason;
 import org.gatun.replica.log.ReplicaContext;
 import org.gatun.replica.protocol.Decision.Outcome;
 import org.gatun.replica.wire.Epoch;
@@ -24,7 +24,7 @@ import org.gatun.replica.wire.VoterSet;
 /**
  * One election (phase 1 of Paxos): the members of a view report their positions, and the most up-to-date log becomes
  * the start of a new epoch. A <i>holder</i> is a voter that has replied with the directory that this log records for
- * it. A member with a {@link Refusal} counts as absent. Not thread-safe.
+ * it. A member with a {@link RefusalReason} counts as absent. Not thread-safe.
  *
  * <pre>
  *  positions                                                      outcome
@@ -105,7 +105,7 @@ final class Election {
             final Map<Integer, Long> found = new TreeMap<>();
             positions.forEach((member, position) -> {
                 final int node = member.nodeId();
-                if (Refusal.of(start, node, position) == null
+                if (RefusalReason.of(start, node, position) == null
                         && condition.test(node, position)
                         && (!found.containsKey(node) || isRecorded(node, position))) {
                     found.put(node, position.directory());
@@ -278,7 +278,7 @@ final class Election {
             case RECOVER_FROM_SURVIVOR -> lost.start.hasState();
             default ->
                 positions.containsKey(coordinator)
-                        && Refusal.of(lost.start, coordinator.nodeId(), positions.get(coordinator)) == null;
+                        && RefusalReason.of(lost.start, coordinator.nodeId(), positions.get(coordinator)) == null;
         };
         if (!isPossible) {
             return null;

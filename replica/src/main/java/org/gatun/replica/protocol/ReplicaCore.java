@@ -23,7 +23,7 @@ import org.gatun.Member;
 import org.gatun.StateLostException;
 import org.gatun.replica.apply.SubmissionTracker;
 import org.gatun.replica.apply.SubmittedCommand;
-import org.gatun.replica.log.Refusal;
+import org.gatun.replica.log.RefusalReason;
 import org.gatun.replica.log.ReplicaContext;
 import org.gatun.replica.port.ReplicaFailure;
 import org.gatun.replica.port.ReplicaHost;
@@ -582,9 +582,9 @@ public final class ReplicaCore {
             return;
         }
         final LogPosition start = decision.start();
-        final Refusal refusal = Refusal.of(start, context.self.nodeId(), own);
+        final RefusalReason refusal = RefusalReason.of(start, context.self.nodeId(), own);
         // Without an epoch, it is still open which state is the foreign one.
-        if (refusal != null && (refusal != Refusal.FOREIGN || hasEpoch)) {
+        if (refusal != null && (refusal != RefusalReason.FOREIGN || hasEpoch)) {
             throw refusal.failure();
         }
         if (start.hasState() && start.state().id() != own.state().id()) {
@@ -595,7 +595,7 @@ public final class ReplicaCore {
         final long recorded = start.voters().directoryOf(context.self.nodeId());
         if (hasEpoch && recorded != 0 && recorded != own.directory()) {
             if (election.positions.values().stream().anyMatch(other -> other.directory() == recorded)) {
-                throw Refusal.DUPLICATE.failure();
+                throw RefusalReason.DUPLICATE.failure();
             }
             // Its promise came too late for the decision, so its votes would not count.
             knownDirectories = Map.of(context.self.nodeId(), own.directory());

@@ -15,7 +15,7 @@ import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.gatun.Member;
-import org.gatun.replica.log.Refusal;
+import org.gatun.replica.log.RefusalReason;
 import org.gatun.replica.log.ReplicaContext;
 import org.gatun.replica.port.ReplicaHost.Worker;
 import org.gatun.replica.wire.Epoch;
@@ -113,7 +113,7 @@ public final class TransferReceiver {
         }
         final TransferSource.Status status = TransferSource.Status.values()[message.get()];
         switch (status) {
-            case DIVERGED -> throw Refusal.DIVERGED.failure();
+            case DIVERGED -> throw RefusalReason.DIVERGED.failure();
             case FAILED -> fail("the sender cannot take a snapshot: " + UTF_8.decode(message));
             default -> isSourceBusy = status == TransferSource.Status.BUSY && received == 0;
         }

@@ -32,9 +32,9 @@ import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
+import org.gatun.impl.MemoryCluster;
 import org.gatun.ipc.api.CsError;
 import org.gatun.replica.protocol.RecordingStateMachine;
-import org.gatun.session.MemoryCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DurableReplicaTest {
     private final MemoryCluster cluster = new MemoryCluster();
     private final List<Gatun> sessions = IntStream.rangeClosed(1, 3)
-            .mapToObj(node -> cluster.engine(node).startSession(Duration.ofSeconds(10)))
+            .mapToObj(node -> cluster.engine(node).startInstance(Duration.ofSeconds(10)))
             .toList();
 
     @TempDir

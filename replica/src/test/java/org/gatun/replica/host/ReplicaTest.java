@@ -43,10 +43,10 @@ import org.gatun.StateLostException;
 import org.gatun.StateMachine;
 import org.gatun.View;
 import org.gatun.client.CmapValue;
+import org.gatun.impl.MemoryCluster;
 import org.gatun.ipc.api.CsError;
 import org.gatun.replica.ReplicaMetrics;
 import org.gatun.replica.port.ReplicaHost;
-import org.gatun.session.MemoryCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,7 +66,7 @@ class ReplicaTest {
     private final List<MemoryCluster.Engine> engines =
             IntStream.rangeClosed(1, 3).mapToObj(cluster::engine).toList();
     private final List<Gatun> sessions =
-            engines.stream().map(engine -> engine.startSession(WAIT_TIMEOUT)).toList();
+            engines.stream().map(engine -> engine.startInstance(WAIT_TIMEOUT)).toList();
 
     @AfterEach
     void close() {
@@ -478,7 +478,7 @@ class ReplicaTest {
 
     @Test
     void shouldCompleteCommandsWhenCallerDoesNotPoll() {
-        final Gatun polled = cluster.engine(4).startPolledSession(WAIT_TIMEOUT);
+        final Gatun polled = cluster.engine(4).startPolledInstance(WAIT_TIMEOUT);
         final TextMachine text = new TextMachine();
         final Replica replica = alone(polled, "alone", text);
         final CompletableFuture<String> result = replica.submitAsync("a");
@@ -672,7 +672,7 @@ class ReplicaTest {
 
     private Gatun session(final int node) {
         final MemoryCluster.Engine engine = cluster.engine(node);
-        return engine.startSession(WAIT_TIMEOUT);
+        return engine.startInstance(WAIT_TIMEOUT);
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.replica.apply.SubmittedCommand;
-import org.gatun.replica.log.Refusal;
+import org.gatun.replica.log.RefusalReason;
 import org.gatun.replica.port.ReplicaHost.Worker;
 import org.gatun.replica.protocol.SimulatedGroup.Process;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ class OperatorMistakeTest extends ScriptedGroupTest {
         return former;
     }
 
-    private void assertRefused(final int node, final Refusal refusal) {
+    private void assertRefused(final int node, final RefusalReason refusal) {
         tick(MAX_TICKS);
         assertNotNull(
                 group.process(node).failure, () -> group.process(node).status().toString());
@@ -63,7 +63,7 @@ class OperatorMistakeTest extends ScriptedGroupTest {
         tick(100);
         assertEquals(Phase.NO_QUORUM, group.process(1).status().phase());
         restart(3);
-        assertRefused(1, Refusal.FOREIGN);
+        assertRefused(1, RefusalReason.FOREIGN);
         ticksToCommit(2);
         assertComplete(2);
         group.start(1);
@@ -99,8 +99,8 @@ class OperatorMistakeTest extends ScriptedGroupTest {
         swap(2, new SimulatedDisk());
         swap(3, new SimulatedDisk());
         separate();
-        assertRefused(2, Refusal.MISSING);
-        assertRefused(3, Refusal.MISSING);
+        assertRefused(2, RefusalReason.MISSING);
+        assertRefused(3, RefusalReason.MISSING);
         assertEquals(Phase.NO_QUORUM, group.process(1).status().phase());
     }
 
@@ -144,7 +144,7 @@ class OperatorMistakeTest extends ScriptedGroupTest {
         group.kill(1);
         swap(2, former);
         separate();
-        assertRefused(2, Refusal.OUTDATED);
+        assertRefused(2, RefusalReason.OUTDATED);
         restart(1);
         ticksToCommit(3);
         assertComplete(3);
@@ -177,7 +177,7 @@ class OperatorMistakeTest extends ScriptedGroupTest {
         group.kill(1);
         swapAsReplacement(2, backup);
         restart(3);
-        assertRefused(2, Refusal.OUTDATED);
+        assertRefused(2, RefusalReason.OUTDATED);
     }
 
     /** Node 3 was away, so it cannot know. Node 1 has the commands, and must keep them. */
@@ -210,7 +210,7 @@ class OperatorMistakeTest extends ScriptedGroupTest {
         startInMemory(3);
         group.startSecond(1, 11);
         separate();
-        assertRefused(11, Refusal.DUPLICATE);
+        assertRefused(11, RefusalReason.DUPLICATE);
         ticksToCommit(1);
     }
 

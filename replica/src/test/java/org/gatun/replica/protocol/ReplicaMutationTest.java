@@ -137,18 +137,18 @@ class ReplicaMutationTest {
                         "false",
                         "ReplicaPartitionTest#shouldKeepBothOfTwoStatesInMemoryThatHaveAQuorum"),
                 mutant(
-                        "log.Refusal",
+                        "log.RefusalReason",
                         "if (isForeign(start, position))",
                         "if (false)",
                         mistake + "RefuseTheDirectoryOfAnotherCluster",
                         3),
                 mutant(
-                        "log.Refusal",
+                        "log.RefusalReason",
                         "recorded > 0 &&",
                         "false &&",
                         mistake + "RefuseEmptyDirectoriesInsteadOfReportingALoss"),
                 mutant(
-                        "log.Refusal",
+                        "log.RefusalReason",
                         "voted != null &&",
                         "false &&",
                         mistake + "RefuseADirectoryThatWasRestoredFromABackup"),

@@ -11,7 +11,7 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.QuorumMessages;
 
 /** A simulated client of the quorum service that uses model 1. */
-final class QuorumClient extends SimSession {
+final class QuorumClient extends SimConnection {
 
     /** A quorum notification, with the members in ascending order. */
     record Notification(boolean quorate, RingId ring, List<Integer> members) {}

@@ -10,7 +10,7 @@ import org.gatun.ipc.message.RequestHeader;
  * A client that requests a reload on all nodes. It retries while the services synchronise. Under a network fault, the engine may
  * refuse to remove the only link that is up. Any other refusal fails the run. Not thread-safe.
  */
-final class ReloadClient extends SimSession {
+final class ReloadClient extends SimConnection {
     private static final long RETRY_NS = 100_000_000L;
 
     private final Runnable whenDone;

@@ -20,7 +20,7 @@ import org.gatun.sim.plan.FaultKind;
  * A simulated CPG client that joins one group, sends numbered messages with a bounded number in flight, and records its
  * events in a trace.
  */
-final class SimClient extends SimSession {
+final class SimClient extends SimConnection {
     private static final int HEADER_LENGTH = 12;
 
     final ProcessTrace trace;

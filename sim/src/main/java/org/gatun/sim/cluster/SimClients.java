@@ -201,7 +201,7 @@ public final class SimClients implements ClientServer {
 
     private void serve(final long nowNs) {
         if (!tracksQuorum) {
-            tracksQuorum = new QuorumClient(host, SimSession.TOOLS_PID, this::onQuorum).track();
+            tracksQuorum = new QuorumClient(host, SimConnection.TOOLS_PID, this::onQuorum).track();
             if (!tracksQuorum) {
                 return;
             }
@@ -214,7 +214,7 @@ public final class SimClients implements ClientServer {
             submitted = false;
         }
         if (applicationQuorum == null) {
-            applicationQuorum = new QuorumClient(host, SimSession.APPLICATION_PID, this::onApplicationQuorum);
+            applicationQuorum = new QuorumClient(host, SimConnection.APPLICATION_PID, this::onApplicationQuorum);
             applicationQuorum.track();
         }
         if (device == null && plan.device) {

@@ -13,7 +13,7 @@ import org.gatun.ipc.message.VoteQuorumMessages;
  * A simulated {@code corosync-qdevice}. This votequorum client reports each ring to the {@link SimQnetd} and then
  * polls the engine with the arbiter's decision. It lasts for one incarnation of the engine. Not thread-safe.
  */
-final class SimQdevice extends SimSession {
+final class SimQdevice extends SimConnection {
     private static final String NAME = "Qdevice";
     /** Half of the default {@code quorum.device.timeout}. */
     private static final long POLL_NS = 5_000_000_000L;

@@ -6,7 +6,7 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /** A client that reads or sets the votes of a running engine, as {@code corosync-quorumtool} does. Not thread-safe. */
-public final class VoteClient extends SimSession {
+public final class VoteClient extends SimConnection {
 
     /** The votes as one node counts them. */
     public record Tally(int expected, int highestExpected, int total, int quorum) {}

@@ -14,7 +14,7 @@ import org.gatun.engine.runtime.daemon.Gatund;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.udp.SocketTransport;
-import org.gatun.natives.memory.Precompiled;
+import org.gatun.natives.jit.Precompiled;
 
 /**
  * The engine's training run for the ahead-of-time cache, started by the build. The training ring uses knet, so this

@@ -20,7 +20,7 @@ import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.gatun.natives.memory.Precompiled;
+import org.gatun.natives.jit.Precompiled;
 
 /**
  * Rewrites the jars given as arguments for the image. The result is reproducible, and a jar that needs no change is not

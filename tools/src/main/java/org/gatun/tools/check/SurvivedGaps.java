@@ -16,13 +16,13 @@ import org.gatun.engine.journal.JournalEntry;
 import org.gatun.engine.journal.JournalField;
 import org.gatun.engine.service.HealthReport;
 import org.gatun.engine.service.MemberReport;
-import org.gatun.engine.totem.srp.state.TokenGaps;
+import org.gatun.engine.totem.srp.stats.TokenGapTimer;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.MemberReports;
 
 /**
- * The {@link TokenGaps} of all Gatun members together. A pause of a C member shows in them too, because it delays the token
+ * The {@link TokenGapTimer} of all Gatun members together. A pause of a C member shows in them too, because it delays the token
  * everywhere. Immutable.
  *
  * @param longestMs the longest gap that any member has seen

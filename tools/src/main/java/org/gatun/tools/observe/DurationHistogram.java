@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.gatun.client.CmapValue;
-import org.gatun.engine.totem.srp.state.LatencyHistogram;
+import org.gatun.engine.totem.srp.stats.LatencyHistogram;
 
 /**
  * A snapshot of one of the engine's latency histograms. Immutable.

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.engine.log.Loggers;
-import org.gatun.natives.memory.Precompiled;
+import org.gatun.natives.jit.Precompiled;
 import org.slf4j.Logger;
 
 /**

@@ -47,7 +47,7 @@ import org.gatun.engine.journal.VoteState;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.GatherReason;
-import org.gatun.engine.totem.srp.state.StallTracker;
+import org.gatun.engine.totem.srp.stats.RingStallTimer;
 import org.gatun.engine.totem.srp.unicast.ReportExchange;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.worker.Agent;
@@ -74,8 +74,8 @@ public final class JournalRecorder implements Agent {
             Map<Integer, String> names, List<JournalEntry> entries, boolean isLoaded, JournalEntry state) {}
 
     private final LinkChangeDetector links;
-    private final StallTracker tokens;
-    private final StallDetector stalls;
+    private final RingStallTimer tokens;
+    private final ServiceOutageDetector stalls;
     private final Supplier<TotemParameters> parameters;
     private final LongSupplier clockNs;
     private final LongSupplier wallClockMs;
@@ -114,7 +114,7 @@ public final class JournalRecorder implements Agent {
      */
     public JournalRecorder(
             final KnetLinkStatusSource links,
-            final StallTracker stalls,
+            final RingStallTimer stalls,
             final Supplier<TotemParameters> parameters,
             final LongSupplier clockNs,
             final LongSupplier wallClockMs) {
@@ -125,7 +125,7 @@ public final class JournalRecorder implements Agent {
         startNs = clockNs.getAsLong();
         startMs = wallClockMs.getAsLong();
         this.links = new LinkChangeDetector(links, startNs);
-        this.stalls = new StallDetector(stalls, parameters, startNs);
+        this.stalls = new ServiceOutageDetector(stalls, parameters, startNs);
         add(entry(Kind.START));
     }
 
@@ -371,7 +371,7 @@ public final class JournalRecorder implements Agent {
             onPause(pauseMs);
         }
         final boolean hasChanged = stalls.update(nowNs);
-        final StallDetector.Ended ended = stalls.takeEnded(nowNs).orElse(null);
+        final ServiceOutageDetector.Ended ended = stalls.takeEnded(nowNs).orElse(null);
         if (ended != null) {
             add(inRing(ended.entry())
                     .with(AT, wallClockMs.getAsLong() - ended.agoMs())

@@ -1,7 +1,7 @@
 package org.gatun.engine.runtime.loop;
 
-import org.gatun.engine.totem.srp.state.LatencyHistogram;
 import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.stats.LatencyHistogram;
 
 /**
  * Tracks the duration of a thread's duty cycles. A cycle includes any time that the thread was descheduled, but not its

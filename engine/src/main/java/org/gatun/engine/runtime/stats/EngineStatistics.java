@@ -7,8 +7,8 @@ import org.gatun.engine.runtime.loop.DutyCycleTracker;
 import org.gatun.engine.service.HealthReport;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.pg.GroupLayer;
-import org.gatun.engine.totem.srp.state.LatencyHistogram;
 import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.stats.LatencyHistogram;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.engine.transport.RingTransport;
 

@@ -25,7 +25,7 @@ public final class SchedulingMonitor implements Agent {
     /** Whether a baseline sample is queued. A blocked executor must not accumulate them. */
     private final AtomicBoolean sampling = new AtomicBoolean();
 
-    private StallAnalyzer causes;
+    private SchedulingDelayAnalyzer causes;
     private long lastCheckNs;
     private long thresholdNs;
     private long deadlineNs;
@@ -45,7 +45,7 @@ public final class SchedulingMonitor implements Agent {
     @Override
     public int doWork(final long nowNs) {
         if (causes == null) {
-            causes = StallAnalyzer.ofThisThread();
+            causes = SchedulingDelayAnalyzer.ofThisThread();
             scheduleNextCheck(nowNs);
         }
         if (deadlineNs - nowNs > 0) {

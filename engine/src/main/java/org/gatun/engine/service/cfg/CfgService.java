@@ -19,7 +19,7 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.slf4j.Logger;
 
 /**
@@ -100,18 +100,18 @@ public final class CfgService extends Service {
         context.onMessage(CRYPTO, CRYPTO_LENGTH, this::onCrypto);
         final CfgStatusResponses status = new CfgStatusResponses(context, this::members);
         context.onRequests(
-                flowControlled(0, (session, request) -> status.ringStatus(session)),
-                flowControlled(0, (session, request) -> ringReenable(session)),
+                flowControlled(0, (client, request) -> status.ringStatus(client)),
+                flowControlled(0, (client, request) -> ringReenable(client)),
                 flowControlled(CfgMessages.KILL_LENGTH, this::killNode),
                 flowControlled(CfgMessages.ARGUMENT_REQUEST_LENGTH, shutdown::request),
                 flowControlled(CfgMessages.ARGUMENT_REQUEST_LENGTH, shutdown::vote),
                 unthrottled(CfgMessages.ARGUMENT_REQUEST_LENGTH, status::nodeAddresses),
-                unthrottled(0, (session, request) -> status.localNodeId(session)),
-                flowControlled(0, (session, request) -> reload(session)),
-                unthrottled(0, (session, request) -> reopenLogs(session)),
+                unthrottled(0, (client, request) -> status.localNodeId(client)),
+                flowControlled(0, (client, request) -> reload(client)),
+                unthrottled(0, (client, request) -> reopenLogs(client)),
                 unthrottled(CfgMessages.NODE_STATUS_LENGTH, status::nodeStatus),
-                flowControlled(0, (session, request) -> shutdown.trackStart(session)),
-                flowControlled(0, (session, request) -> shutdown.trackStop(session)));
+                flowControlled(0, (client, request) -> shutdown.trackStart(client)),
+                flowControlled(0, (client, request) -> shutdown.trackStop(client)));
     }
 
     /** A node may return with other crypto settings, so its report ends when it leaves, and all report again for it. */
@@ -125,16 +125,16 @@ public final class CfgService extends Service {
     }
 
     @Override
-    public void disconnected(final ClientSession session) {
-        reloads.onDisconnected(session);
-        shutdown.disconnected(session);
+    public void disconnected(final ConnectedClient client) {
+        reloads.onDisconnected(client);
+        shutdown.disconnected(client);
     }
 
-    private void ringReenable(final ClientSession session) {
-        writer.replyStatus(session, CfgMessages.RING_REENABLE_RESPONSE, CsError.NOT_SUPPORTED);
+    private void ringReenable(final ConnectedClient client) {
+        writer.replyStatus(client, CfgMessages.RING_REENABLE_RESPONSE, CsError.NOT_SUPPORTED);
     }
 
-    private void killNode(final ClientSession session, final MessageReader request) {
+    private void killNode(final ConnectedClient client, final MessageReader request) {
         final int nodeId = request.getInt(CfgMessages.ARGUMENT);
         CsError error = CsError.NOT_EXIST;
         if (members().contains(nodeId)) {
@@ -144,14 +144,14 @@ public final class CfgService extends Service {
             writer.putInt(KILL_REASON, length).putBytes(KILL_REASON + Marshal.NAME_TEXT, reason);
             error = context.multicast(KILL_NODE, writer) ? CsError.OK : CsError.LIBRARY;
         }
-        writer.replyStatus(session, CfgMessages.KILL_NODE_RESPONSE, error);
+        writer.replyStatus(client, CfgMessages.KILL_NODE_RESPONSE, error);
     }
 
-    private void reload(final ClientSession session) {
+    private void reload(final ConnectedClient client) {
         if (sendReload(RELOAD, context.localNodeId(), ++lastCookie)) {
-            reloads.add(lastCookie, session);
+            reloads.add(lastCookie, client);
         } else {
-            writer.replyStatus(session, CfgMessages.RELOAD_RESPONSE, CsError.TRY_AGAIN);
+            writer.replyStatus(client, CfgMessages.RELOAD_RESPONSE, CsError.TRY_AGAIN);
         }
     }
 
@@ -160,9 +160,9 @@ public final class CfgService extends Service {
                 function, writer.begin(RELOAD_LENGTH).putInt(NODE_ID, requester).putLong(RELOAD_COOKIE, cookie));
     }
 
-    private void reopenLogs(final ClientSession session) {
+    private void reopenLogs(final ConnectedClient client) {
         final LogControl logs = context.control().logs();
-        logs.reopenLogs(error -> writer.replyStatus(session, CfgMessages.REOPEN_LOG_FILES_RESPONSE, error));
+        logs.reopenLogs(error -> writer.replyStatus(client, CfgMessages.REOPEN_LOG_FILES_RESPONSE, error));
     }
 
     private void onKillNode(final MessageReader message, final int nodeId) {

@@ -12,7 +12,7 @@ import org.gatun.engine.service.NodeDirectory;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 
 /** Answers the cfg requests for the local node id, interfaces, node addresses and link status. Not thread-safe. */
 final class CfgStatusResponses {
@@ -25,13 +25,13 @@ final class CfgStatusResponses {
         this.members = members;
     }
 
-    void localNodeId(final ClientSession session) {
+    void localNodeId(final ConnectedClient client) {
         writer.begin(CfgMessages.LOCAL_GET_RESPONSE_LENGTH)
                 .putInt(CfgMessages.LOCAL_GET_NODE_ID, context.localNodeId())
-                .reply(session, CfgMessages.LOCAL_GET_RESPONSE, CsError.OK);
+                .reply(client, CfgMessages.LOCAL_GET_RESPONSE, CsError.OK);
     }
 
-    void ringStatus(final ClientSession session) {
+    void ringStatus(final ConnectedClient client) {
         final List<NodeDirectory.Interface> interfaces = context.nodes().interfaces();
         final int count = Math.min(interfaces.size(), CfgMessages.RINGS_MAX);
         writer.begin(CfgMessages.RING_STATUS_RESPONSE_LENGTH).putInt(CfgMessages.RING_COUNT, count);
@@ -40,14 +40,14 @@ final class CfgStatusResponses {
             putElement(CfgMessages.RING_NAMES, CfgMessages.RING_NAME_CAPACITY, i, ring.name());
             putElement(CfgMessages.RING_STATES, CfgMessages.RING_STATE_CAPACITY, i, ring.status());
         }
-        writer.reply(session, CfgMessages.RING_STATUS_RESPONSE, CsError.OK);
+        writer.reply(client, CfgMessages.RING_STATUS_RESPONSE, CsError.OK);
     }
 
     private void putElement(final int array, final int capacity, final int index, final String text) {
         writer.putText(array + (long) index * capacity, capacity, text);
     }
 
-    void nodeAddresses(final ClientSession session, final MessageReader request) {
+    void nodeAddresses(final ConnectedClient client, final MessageReader request) {
         final int nodeId = request.getInt(CfgMessages.ARGUMENT);
         final List<InetAddress> addresses = context.nodes().addresses(nodeId == 0 ? context.localNodeId() : nodeId);
         final int count = Math.min(addresses.size(), CfgMessages.LINKS_MAX);
@@ -61,17 +61,17 @@ final class CfgStatusResponses {
             final boolean isIpv4 = addresses.getFirst() instanceof Inet4Address;
             writer.putInt(CfgMessages.ADDRESS_FAMILY, isIpv4 ? CfgMessages.FAMILY_INET : CfgMessages.FAMILY_INET6);
         }
-        writer.reply(session, CfgMessages.NODE_ADDRESSES_RESPONSE, count > 0 ? CsError.OK : CsError.NOT_EXIST);
+        writer.reply(client, CfgMessages.NODE_ADDRESSES_RESPONSE, count > 0 ? CsError.OK : CsError.NOT_EXIST);
     }
 
-    void nodeStatus(final ClientSession session, final MessageReader request) {
+    void nodeStatus(final ConnectedClient client, final MessageReader request) {
         final int nodeId = request.getInt(CfgMessages.ARGUMENT);
         final boolean isSupported = request.getInt(CfgMessages.NODE_STATUS_VERSION) == CfgMessages.NODE_STATUS_V1;
         final NodeDirectory.Status status =
                 isSupported ? context.nodes().status(nodeId, members.get().contains(nodeId)) : null;
         if (status == null) {
             final CsError error = isSupported ? CsError.FAILED_OPERATION : CsError.NOT_SUPPORTED;
-            writer.begin(CfgMessages.NODE_STATUS_ERROR_LENGTH).reply(session, CfgMessages.NODE_STATUS_RESPONSE, error);
+            writer.begin(CfgMessages.NODE_STATUS_ERROR_LENGTH).reply(client, CfgMessages.NODE_STATUS_RESPONSE, error);
             return;
         }
         // The remote and external flags and the on-wire versions stay 0.
@@ -84,7 +84,7 @@ final class CfgStatusResponses {
                 putLink(link);
             }
         }
-        writer.reply(session, CfgMessages.NODE_STATUS_RESPONSE, CsError.OK);
+        writer.reply(client, CfgMessages.NODE_STATUS_RESPONSE, CsError.OK);
     }
 
     private void putLink(final NodeDirectory.Link link) {

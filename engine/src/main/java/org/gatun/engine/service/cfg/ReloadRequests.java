@@ -8,7 +8,7 @@ import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 
 /**
  * The reloads that local clients have requested, by cookie. A client gets this node's result once the other members have
@@ -17,15 +17,15 @@ import org.gatun.ipc.server.ClientSession;
  */
 final class ReloadRequests {
     private static final class Request {
-        final ClientSession session;
+        final ConnectedClient client;
         Set<Integer> awaited = Set.of();
         /** This node's result, or {@code null} until it has finished. */
         CsError result;
 
         long deadlineNs;
 
-        Request(final ClientSession session) {
-            this.session = session;
+        Request(final ConnectedClient client) {
+            this.client = client;
         }
     }
 
@@ -39,8 +39,8 @@ final class ReloadRequests {
         this.timer = timers.create(this::respond);
     }
 
-    void add(final long cookie, final ClientSession session) {
-        requests.put(cookie, new Request(session));
+    void add(final long cookie, final ConnectedClient client) {
+        requests.put(cookie, new Request(client));
     }
 
     /** Called when a request has been delivered. Takes ownership of the members to wait for. */
@@ -72,8 +72,8 @@ final class ReloadRequests {
         List.copyOf(requests.keySet()).forEach(cookie -> onFinished(cookie, nodeId));
     }
 
-    void onDisconnected(final ClientSession session) {
-        requests.values().removeIf(request -> request.session == session);
+    void onDisconnected(final ConnectedClient client) {
+        requests.values().removeIf(request -> request.client == client);
     }
 
     private void respond() {
@@ -85,7 +85,7 @@ final class ReloadRequests {
             final long remainingNs = request.deadlineNs - timers.nowNs();
             if (request.awaited.isEmpty() || remainingNs <= 0) {
                 requests.values().remove(request);
-                writer.replyStatus(request.session, CfgMessages.RELOAD_RESPONSE, request.result);
+                writer.replyStatus(request.client, CfgMessages.RELOAD_RESPONSE, request.result);
             } else {
                 delayNs = Math.min(delayNs, remainingNs);
             }

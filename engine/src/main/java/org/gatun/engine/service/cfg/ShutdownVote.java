@@ -14,7 +14,7 @@ import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 
 /**
  * Runs a vote among the local cfg clients when one of them requests a shutdown. Not thread-safe.
@@ -32,13 +32,13 @@ final class ShutdownVote {
 
     private final MessageWriter writer = new MessageWriter();
     private final ServiceTimers.Timer timer;
-    private final Set<ClientSession> trackers = new LinkedHashSet<>();
+    private final Set<ConnectedClient> trackers = new LinkedHashSet<>();
     /** The clients that have ever made a shutdown request that was subject to a vote. */
-    private final Set<ClientSession> pastRequesters = new HashSet<>();
+    private final Set<ConnectedClient> pastRequesters = new HashSet<>();
     /** The votes on the pending request: true for yes. */
-    private final Map<ClientSession, Boolean> votes = new HashMap<>();
+    private final Map<ConnectedClient, Boolean> votes = new HashMap<>();
     /** The client whose request is pending, or {@code null}. */
-    private ClientSession requester;
+    private ConnectedClient requester;
 
     private int flags;
     /** The number of votes that decide the pending request. */
@@ -51,26 +51,26 @@ final class ShutdownVote {
     }
 
     /** Handles a client's shutdown request. The response is sent immediately or when the vote completes. */
-    void request(final ClientSession session, final MessageReader request) {
+    void request(final ConnectedClient client, final MessageReader request) {
         final int requestFlags = request.getInt(CfgMessages.ARGUMENT);
         if (requestFlags == CfgMessages.SHUTDOWN_IMMEDIATE) {
-            respond(session, shutDown());
+            respond(client, shutDown());
         } else if (requester != null) {
-            respond(session, CsError.EXIST);
+            respond(client, CsError.EXIST);
         } else {
-            begin(session, requestFlags);
+            begin(client, requestFlags);
         }
     }
 
-    private void begin(final ClientSession session, final int requestFlags) {
-        pastRequesters.add(session);
-        final List<ClientSession> voters =
-                trackers.stream().filter(other -> other != session).toList();
+    private void begin(final ConnectedClient client, final int requestFlags) {
+        pastRequesters.add(client);
+        final List<ConnectedClient> voters =
+                trackers.stream().filter(other -> other != client).toList();
         if (voters.isEmpty()) {
-            respond(session, shutDown());
+            respond(client, shutDown());
             return;
         }
-        requester = session;
+        requester = client;
         flags = requestFlags;
         expected = voters.size();
         timer.start(context.config().getU32(TIMEOUT_KEY, DEFAULT_TIMEOUT_MS) * 1_000_000L);
@@ -78,39 +78,39 @@ final class ShutdownVote {
     }
 
     /** Records a client's vote on the pending shutdown request. */
-    void vote(final ClientSession session, final MessageReader request) {
+    void vote(final ConnectedClient client, final MessageReader request) {
         final boolean isPending = requester != null;
         if (isPending) {
-            votes.put(session, request.getInt(CfgMessages.ARGUMENT) != 0);
+            votes.put(client, request.getInt(CfgMessages.ARGUMENT) != 0);
             decideIfComplete();
         }
-        writer.replyStatus(session, CfgMessages.REPLY_TO_SHUTDOWN_RESPONSE, isPending ? CsError.OK : CsError.ACCESS);
+        writer.replyStatus(client, CfgMessages.REPLY_TO_SHUTDOWN_RESPONSE, isPending ? CsError.OK : CsError.ACCESS);
     }
 
-    void trackStart(final ClientSession session) {
-        if (trackers.add(session) && requester != null) {
+    void trackStart(final ConnectedClient client) {
+        if (trackers.add(client) && requester != null) {
             expected++;
-            sendShutdownEvent(session, CsError.OK);
+            sendShutdownEvent(client, CsError.OK);
         }
-        writer.replyStatus(session, CfgMessages.TRACK_START_RESPONSE, CsError.OK);
+        writer.replyStatus(client, CfgMessages.TRACK_START_RESPONSE, CsError.OK);
     }
 
-    void trackStop(final ClientSession session) {
-        removeTracker(session);
-        writer.replyStatus(session, CfgMessages.TRACK_STOP_RESPONSE, CsError.OK);
+    void trackStop(final ConnectedClient client) {
+        removeTracker(client);
+        writer.replyStatus(client, CfgMessages.TRACK_STOP_RESPONSE, CsError.OK);
     }
 
-    void disconnected(final ClientSession session) {
-        if (requester == session) {
+    void disconnected(final ConnectedClient client) {
+        if (requester == client) {
             end();
         }
-        pastRequesters.remove(session);
-        removeTracker(session);
+        pastRequesters.remove(client);
+        removeTracker(client);
     }
 
-    private void removeTracker(final ClientSession session) {
-        if (trackers.remove(session) && requester != null && requester != session) {
-            votes.remove(session);
+    private void removeTracker(final ConnectedClient client) {
+        if (trackers.remove(client) && requester != null && requester != client) {
+            votes.remove(client);
             expected--;
             decideIfComplete();
         }
@@ -119,7 +119,7 @@ final class ShutdownVote {
     private void onTimeout() {
         decide();
         // As in corosync, only trackers that have themselves requested a shutdown are notified of the timeout.
-        for (final ClientSession tracker : List.copyOf(trackers)) {
+        for (final ConnectedClient tracker : List.copyOf(trackers)) {
             if (pastRequesters.contains(tracker)) {
                 sendShutdownEvent(tracker, CsError.TIMEOUT);
             }
@@ -133,10 +133,10 @@ final class ShutdownVote {
     }
 
     private void decide() {
-        final ClientSession session = requester;
+        final ConnectedClient client = requester;
         final int yes = Collections.frequency(votes.values(), true);
         end();
-        respond(session, yes >= expected || flags == CfgMessages.SHUTDOWN_REGARDLESS ? shutDown() : CsError.BUSY);
+        respond(client, yes >= expected || flags == CfgMessages.SHUTDOWN_REGARDLESS ? shutDown() : CsError.BUSY);
     }
 
     private void end() {
@@ -149,11 +149,11 @@ final class ShutdownVote {
         return sendShutdown.getAsBoolean() ? CsError.OK : CsError.TRY_AGAIN;
     }
 
-    private void respond(final ClientSession session, final CsError error) {
-        writer.replyStatus(session, CfgMessages.TRY_SHUTDOWN_RESPONSE, error);
+    private void respond(final ConnectedClient client, final CsError error) {
+        writer.replyStatus(client, CfgMessages.TRY_SHUTDOWN_RESPONSE, error);
     }
 
-    private void sendShutdownEvent(final ClientSession tracker, final CsError error) {
+    private void sendShutdownEvent(final ConnectedClient tracker, final CsError error) {
         writer.begin(CfgMessages.TEST_SHUTDOWN_LENGTH)
                 .putInt(CfgMessages.TEST_SHUTDOWN_FLAGS, flags)
                 .sendEvent(tracker, CfgMessages.TEST_SHUTDOWN_EVENT, error);

@@ -20,7 +20,7 @@ import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CmapMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.gatun.ipc.server.UserQuota;
 
 /**
@@ -107,21 +107,21 @@ public final class CmapService extends Service {
     }
 
     @Override
-    public void connected(final ClientSession session) {
-        session.attach(new CmapConnection(context.config(), statistics));
+    public void connected(final ConnectedClient client) {
+        client.attach(new CmapConnection(context.config(), statistics));
     }
 
     @Override
-    public void disconnected(final ClientSession session) {
-        final CmapConnection connection = connection(session);
-        final int uid = session.uid();
+    public void disconnected(final ConnectedClient client) {
+        final CmapConnection connection = connection(client);
+        final int uid = client.uid();
         final int shared = Math.max(0, connection.handles() - OWN_HANDLES);
         for (final CmapConnection.ClientTrack track : connection.tracks.values()) {
             track.recipient().cancel();
             abandonedTracks.add(track.unsubscribe());
         }
         abandonedTracks.add(() -> handles.release(uid, shared));
-        events.onDisconnected(session);
+        events.onDisconnected(client);
         connection.tracks.clear();
         connection.iterations.clear();
         closeAbandonedTracks();
@@ -138,7 +138,7 @@ public final class CmapService extends Service {
         }
     }
 
-    private void set(final ClientSession session, final MessageReader request) {
+    private void set(final ConnectedClient client, final MessageReader request) {
         final long length = request.getLong(CmapMessages.SET_VALUE_LENGTH);
         final ConfigValueType type = ConfigValueType.of(request.getU8(CmapMessages.SET_TYPE));
         ConfigValue value = null;
@@ -148,28 +148,28 @@ public final class CmapService extends Service {
         }
         final String key = request.getName(CmapMessages.KEY);
         final CsError error =
-                events.isFull() ? CsError.TRY_AGAIN : connection(session).set(key, value);
-        replyToChange(session, CmapMessages.SET, key, error);
+                events.isFull() ? CsError.TRY_AGAIN : connection(client).set(key, value);
+        replyToChange(client, CmapMessages.SET, key, error);
     }
 
-    private void delete(final ClientSession session, final MessageReader request) {
+    private void delete(final ConnectedClient client, final MessageReader request) {
         final String key = request.getName(CmapMessages.KEY);
         final CsError error =
-                events.isFull() ? CsError.TRY_AGAIN : connection(session).delete(key);
-        replyToChange(session, CmapMessages.DELETE, key, error);
+                events.isFull() ? CsError.TRY_AGAIN : connection(client).delete(key);
+        replyToChange(client, CmapMessages.DELETE, key, error);
     }
 
-    private void replyToChange(final ClientSession session, final int id, final String key, final CsError error) {
+    private void replyToChange(final ConnectedClient client, final int id, final String key, final CsError error) {
         if (key.startsWith(DUMP_KEY_PREFIX)) {
-            context.control().logs().afterDump(() -> writer.replyStatus(session, id, error));
+            context.control().logs().afterDump(() -> writer.replyStatus(client, id, error));
         } else {
-            writer.replyStatus(session, id, error);
+            writer.replyStatus(client, id, error);
         }
     }
 
-    private void get(final ClientSession session, final MessageReader request) {
+    private void get(final ConnectedClient client, final MessageReader request) {
         final long capacity = request.getLong(CmapMessages.GET_VALUE_LENGTH);
-        final ConfigValue value = connection(session).read(request.getName(CmapMessages.KEY), capacity);
+        final ConfigValue value = connection(client).read(request.getName(CmapMessages.KEY), capacity);
         writer.begin(CmapMessages.GET_RESPONSE_VALUE);
         CsError error = CsError.OK;
         if (value == null) {
@@ -184,110 +184,110 @@ public final class CmapService extends Service {
                     .putU8(CmapMessages.GET_RESPONSE_TYPE, value.type().code());
             value.copyTo(writer.segment(), CmapMessages.GET_RESPONSE_VALUE, (int) capacity);
         }
-        writer.reply(session, CmapMessages.GET, error);
+        writer.reply(client, CmapMessages.GET, error);
     }
 
-    private void adjust(final ClientSession session, final MessageReader request) {
+    private void adjust(final ConnectedClient client, final MessageReader request) {
         final String key = request.getName(CmapMessages.KEY);
         final int step = request.getInt(CmapMessages.ADJUST_STEP);
         final CsError error =
-                events.isFull() ? CsError.TRY_AGAIN : connection(session).adjust(key, step);
-        writer.replyStatus(session, CmapMessages.ADJUST, error);
+                events.isFull() ? CsError.TRY_AGAIN : connection(client).adjust(key, step);
+        writer.replyStatus(client, CmapMessages.ADJUST, error);
     }
 
-    private void iterationInitialise(final ClientSession session, final MessageReader request) {
-        if (!acquireHandle(session)) {
-            replyHandle(session, CmapMessages.ITERATION_INITIALISE, 0, CsError.NO_MEMORY);
+    private void iterationInitialise(final ConnectedClient client, final MessageReader request) {
+        if (!acquireHandle(client)) {
+            replyHandle(client, CmapMessages.ITERATION_INITIALISE, 0, CsError.NO_MEMORY);
             return;
         }
-        final CmapConnection connection = connection(session);
+        final CmapConnection connection = connection(client);
         final long handle = connection.newHandle();
         connection.iterations.put(handle, connection.iterate(optionalKey(request)));
-        replyHandle(session, CmapMessages.ITERATION_INITIALISE, handle, CsError.OK);
+        replyHandle(client, CmapMessages.ITERATION_INITIALISE, handle, CsError.OK);
     }
 
-    private void iterationNext(final ClientSession session, final MessageReader request) {
-        final CmapConnection connection = connection(session);
+    private void iterationNext(final ConnectedClient client, final MessageReader request) {
+        final CmapConnection connection = connection(client);
         final Supplier<String> iteration = connection.iterations.get(request.getLong(CmapMessages.HANDLE));
         final String key = iteration == null ? null : iteration.get();
         final ConfigValue value = key == null ? null : connection.get(key);
         writer.begin(CmapMessages.NEXT_RESPONSE_LENGTH);
         if (value == null) {
             final CsError error = iteration == null ? CsError.BAD_HANDLE : CsError.NO_SECTIONS;
-            writer.reply(session, CmapMessages.ITERATION_NEXT, error);
+            writer.reply(client, CmapMessages.ITERATION_NEXT, error);
         } else {
             writer.putName(CmapMessages.NEXT_KEY, key)
                     .putLong(CmapMessages.NEXT_VALUE_LENGTH, connection.listedLength(value))
                     .putU8(CmapMessages.NEXT_TYPE, value.type().code())
-                    .reply(session, CmapMessages.ITERATION_NEXT, CsError.OK);
+                    .reply(client, CmapMessages.ITERATION_NEXT, CsError.OK);
         }
     }
 
-    private void iterationFinalise(final ClientSession session, final MessageReader request) {
-        final boolean known = connection(session).iterations.remove(request.getLong(CmapMessages.HANDLE)) != null;
+    private void iterationFinalise(final ConnectedClient client, final MessageReader request) {
+        final boolean known = connection(client).iterations.remove(request.getLong(CmapMessages.HANDLE)) != null;
         if (known) {
-            releaseHandle(session);
+            releaseHandle(client);
         }
-        writer.replyStatus(session, CmapMessages.ITERATION_FINALISE, known ? CsError.OK : CsError.BAD_HANDLE);
+        writer.replyStatus(client, CmapMessages.ITERATION_FINALISE, known ? CsError.OK : CsError.BAD_HANDLE);
     }
 
-    private void trackAdd(final ClientSession session, final MessageReader request) {
-        if (!acquireHandle(session)) {
-            replyHandle(session, CmapMessages.TRACK_ADD, 0, CsError.NO_MEMORY);
+    private void trackAdd(final ConnectedClient client, final MessageReader request) {
+        if (!acquireHandle(client)) {
+            replyHandle(client, CmapMessages.TRACK_ADD, 0, CsError.NO_MEMORY);
             return;
         }
-        final CmapConnection connection = connection(session);
+        final CmapConnection connection = connection(client);
         final int flags = request.getInt(CmapMessages.TRACK_FLAGS);
-        final var recipient = new TrackEventDispatcher.Recipient(session, request.getLong(CmapMessages.TRACK_INSTANCE));
+        final var recipient = new TrackEventDispatcher.Recipient(client, request.getLong(CmapMessages.TRACK_INSTANCE));
         final KeyChangeListener listener = (key, kind, now, before) -> events.report(recipient, key, kind, now, before);
         final boolean isValid = (flags & ~ConfigMap.TRACK_ALL) == 0;
         final Runnable unsubscribe = isValid ? connection.track(optionalKey(request), flags, listener) : null;
         if (unsubscribe == null) {
-            releaseHandle(session);
-            replyHandle(session, CmapMessages.TRACK_ADD, 0, isValid ? CsError.NOT_SUPPORTED : CsError.INVALID_PARAM);
+            releaseHandle(client);
+            replyHandle(client, CmapMessages.TRACK_ADD, 0, isValid ? CsError.NOT_SUPPORTED : CsError.INVALID_PARAM);
         } else {
             final long handle = connection.newHandle();
             connection.tracks.put(handle, new CmapConnection.ClientTrack(recipient, unsubscribe));
-            replyHandle(session, CmapMessages.TRACK_ADD, handle, CsError.OK);
+            replyHandle(client, CmapMessages.TRACK_ADD, handle, CsError.OK);
         }
     }
 
-    private void trackDelete(final ClientSession session, final MessageReader request) {
-        final var track = connection(session).tracks.remove(request.getLong(CmapMessages.HANDLE));
+    private void trackDelete(final ConnectedClient client, final MessageReader request) {
+        final var track = connection(client).tracks.remove(request.getLong(CmapMessages.HANDLE));
         if (track == null) {
-            replyHandle(session, CmapMessages.TRACK_DELETE, 0, CsError.BAD_HANDLE);
+            replyHandle(client, CmapMessages.TRACK_DELETE, 0, CsError.BAD_HANDLE);
         } else {
             track.recipient().cancel();
             track.unsubscribe().run();
-            releaseHandle(session);
-            replyHandle(session, CmapMessages.TRACK_DELETE, track.recipient().instance, CsError.OK);
+            releaseHandle(client);
+            replyHandle(client, CmapMessages.TRACK_DELETE, track.recipient().instance, CsError.OK);
         }
     }
 
-    private void setCurrentMap(final ClientSession session, final MessageReader request) {
-        final CsError error = connection(session).select(request.getInt(CmapMessages.HANDLE));
-        writer.replyStatus(session, CmapMessages.SET_CURRENT_MAP_RESPONSE, error);
+    private void setCurrentMap(final ConnectedClient client, final MessageReader request) {
+        final CsError error = connection(client).select(request.getInt(CmapMessages.HANDLE));
+        writer.replyStatus(client, CmapMessages.SET_CURRENT_MAP_RESPONSE, error);
     }
 
     /** Called before a handle is added to its connection. */
-    private boolean acquireHandle(final ClientSession session) {
-        return connection(session).handles() < OWN_HANDLES || handles.tryAcquire(session.uid(), 1);
+    private boolean acquireHandle(final ConnectedClient client) {
+        return connection(client).handles() < OWN_HANDLES || handles.tryAcquire(client.uid(), 1);
     }
 
     /** Called after a handle has been removed from its connection. */
-    private void releaseHandle(final ClientSession session) {
-        if (connection(session).handles() >= OWN_HANDLES) {
-            handles.release(session.uid(), 1);
+    private void releaseHandle(final ConnectedClient client) {
+        if (connection(client).handles() >= OWN_HANDLES) {
+            handles.release(client.uid(), 1);
         }
     }
 
-    private void replyHandle(final ClientSession session, final int id, final long handle, final CsError error) {
+    private void replyHandle(final ConnectedClient client, final int id, final long handle, final CsError error) {
         writer.begin(CmapMessages.HANDLE_RESPONSE_LENGTH).putLong(CmapMessages.RESPONSE_HANDLE, handle);
-        writer.reply(session, id, error);
+        writer.reply(client, id, error);
     }
 
-    private static CmapConnection connection(final ClientSession session) {
-        return (CmapConnection) session.attachment();
+    private static CmapConnection connection(final ConnectedClient client) {
+        return (CmapConnection) client.attachment();
     }
 
     /** Returns the prefix or key name of a request. The length field only indicates whether a name is present. */

@@ -15,7 +15,7 @@ import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CmapMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.slf4j.Logger;
 
 /**
@@ -42,8 +42,8 @@ final class TrackEventDispatcher {
     private final ServiceTimers timers;
     private final ServiceTimers.Timer next;
     private final Queue<PendingEvent> pending = new ArrayDeque<>();
-    /** Sessions evicted for an excessive backlog whose disconnect has not been processed yet. */
-    private final Set<ClientSession> evicted = new HashSet<>();
+    /** Clients evicted for an excessive backlog whose disconnect has not been processed yet. */
+    private final Set<ConnectedClient> evicted = new HashSet<>();
 
     private final MessageWriter writer = new MessageWriter();
     private long cycle;
@@ -59,14 +59,14 @@ final class TrackEventDispatcher {
         this.next = timers.create(this::drain);
     }
 
-    /** The recipient of a track's events: a session and the client's own id for the track. */
+    /** The recipient of a track's events: a client and the client's own id for the track. */
     static final class Recipient {
         final long instance;
-        private final ClientSession session;
+        private final ConnectedClient client;
         private boolean cancelled;
 
-        Recipient(final ClientSession session, final long instance) {
-            this.session = session;
+        Recipient(final ConnectedClient client, final long instance) {
+            this.client = client;
             this.instance = instance;
         }
 
@@ -94,7 +94,7 @@ final class TrackEventDispatcher {
             final int kind,
             final ConfigValue newValue,
             final ConfigValue oldValue) {
-        if (recipient.cancelled || evicted.contains(recipient.session)) {
+        if (recipient.cancelled || evicted.contains(recipient.client)) {
             return;
         }
         if (pending.isEmpty() && hasTime()) {
@@ -112,32 +112,32 @@ final class TrackEventDispatcher {
         }
     }
 
-    /** Clears the eviction record of a session after all its recipients have been cancelled. */
-    void onDisconnected(final ClientSession session) {
-        evicted.remove(session);
+    /** Clears the eviction record of a client after all its recipients have been cancelled. */
+    void onDisconnected(final ConnectedClient client) {
+        evicted.remove(client);
     }
 
     /**
-     * Evicts the sessions with the most queued events until the backlog is at most half the limit. Freeing that much
+     * Evicts the clients with the most queued events until the backlog is at most half the limit. Freeing that much
      * amortises the full scan of the queue.
      */
     private void evictLargestBacklogs() {
-        final Map<ClientSession, Integer> backlogs = new HashMap<>();
-        pending.forEach(event -> backlogs.merge(event.recipient.session, 1, Integer::sum));
-        final List<ClientSession> byBacklog = new ArrayList<>(backlogs.keySet());
+        final Map<ConnectedClient, Integer> backlogs = new HashMap<>();
+        pending.forEach(event -> backlogs.merge(event.recipient.client, 1, Integer::sum));
+        final List<ConnectedClient> byBacklog = new ArrayList<>(backlogs.keySet());
         byBacklog.sort(Comparator.comparing(backlogs::get, Comparator.reverseOrder()));
         int left = pending.size();
         for (int i = 0; left > EVICTION_THRESHOLD / 2; i++) {
-            final ClientSession session = byBacklog.get(i);
+            final ConnectedClient client = byBacklog.get(i);
             LOG.warn(
                     "Disconnecting client with pid {} and uid {}: too many cmap change notifications are queued for it",
-                    session.pid(),
-                    session.uid());
-            left -= backlogs.get(session);
-            evicted.add(session);
-            session.close();
+                    client.pid(),
+                    client.uid());
+            left -= backlogs.get(client);
+            evicted.add(client);
+            client.close();
         }
-        pending.removeIf(event -> evicted.contains(event.recipient.session));
+        pending.removeIf(event -> evicted.contains(event.recipient.client));
         pendingBytes = pending.stream().mapToLong(PendingEvent::bytes).sum();
     }
 
@@ -175,7 +175,7 @@ final class TrackEventDispatcher {
                 .putInt(CmapMessages.EVENT_KIND, event.kind);
         put(event.newValue, CmapMessages.EVENT_NEW_TYPE, CmapMessages.EVENT_NEW_LENGTH, CmapMessages.EVENT_VALUES);
         put(event.oldValue, CmapMessages.EVENT_OLD_TYPE, CmapMessages.EVENT_OLD_LENGTH, oldValueOffset);
-        writer.sendEvent(event.recipient.session, CmapMessages.TRACK_EVENT, CsError.OK);
+        writer.sendEvent(event.recipient.client, CmapMessages.TRACK_EVENT, CsError.OK);
     }
 
     private void put(final ConfigValue value, final int typeField, final int lengthField, final int valueField) {

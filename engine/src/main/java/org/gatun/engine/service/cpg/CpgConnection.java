@@ -2,7 +2,7 @@ package org.gatun.engine.service.cpg;
 
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.MailboxMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 
 /** Per-client state of the cpg service. Not thread-safe. */
 final class CpgConnection {
@@ -13,7 +13,7 @@ final class CpgConnection {
         LEAVE_STARTED
     }
 
-    final ClientSession session;
+    final ConnectedClient client;
     /** A connection id that increases with each connection. */
     final long number;
 
@@ -46,8 +46,8 @@ final class CpgConnection {
     /** Whether the group's membership has changed since the first fragment of the last fragmented message. */
     boolean isInterrupted;
 
-    CpgConnection(final ClientSession session, final long number, final ZeroCopyBuffers zeroCopy) {
-        this.session = session;
+    CpgConnection(final ConnectedClient client, final long number, final ZeroCopyBuffers zeroCopy) {
+        this.client = client;
         this.number = number;
         this.zeroCopy = zeroCopy;
     }

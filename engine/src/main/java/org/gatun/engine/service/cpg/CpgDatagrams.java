@@ -64,9 +64,9 @@ final class CpgDatagrams {
             if (to.hasDatagrams
                     && to.receives()
                     && !to.isDeferred
-                    && !context.sequencer().isDelaying(to.session)
-                    && !to.session.isQueueing()) {
-                to.session.event(event.segment(), 0, event.length(), datagram.segment(), data, length);
+                    && !context.sequencer().isDelaying(to.client)
+                    && !to.client.isQueueing()) {
+                to.client.event(event.segment(), 0, event.length(), datagram.segment(), data, length);
             }
         }
     }

@@ -41,7 +41,7 @@ final class CpgEventGate {
             event.connection.isDeferred = false;
             final int bodyLength = (int) event.bytes.byteSize() - event.headLength;
             sequencer.send(
-                    event.connection.session,
+                    event.connection.client,
                     event.kind,
                     event.bytes,
                     event.headLength,
@@ -56,13 +56,7 @@ final class CpgEventGate {
         final MessageWriter marker = new MessageWriter().begin(ResponseHeader.LENGTH);
         marker.putHeader(CpgMessages.QUORUM_LOST_EVENT, marker.length(), CsError.OK);
         sequencer.send(
-                connection.session,
-                EventSequencer.Kind.VIEW,
-                marker.segment(),
-                marker.length(),
-                marker.segment(),
-                0,
-                0);
+                connection.client, EventSequencer.Kind.VIEW, marker.segment(), marker.length(), marker.segment(), 0, 0);
     }
 
     /** Drops the events of a client that has disconnected. */
@@ -80,12 +74,12 @@ final class CpgEventGate {
             final int length) {
         if (connection.isMailbox) {
             // Its events claim no quorum, and must not wait until the process has read its other connections.
-            connection.session.event(head.segment(), 0, head.length(), body, offset, length);
+            connection.client.event(head.segment(), 0, head.length(), body, offset, length);
             return;
         }
         connection.isDeferred |= isClosed && kind == EventSequencer.Kind.MESSAGE;
         if (!connection.isDeferred) {
-            sequencer.send(connection.session, kind, head.segment(), head.length(), body, offset, length);
+            sequencer.send(connection.client, kind, head.segment(), head.length(), body, offset, length);
         } else {
             defer(connection, kind, head, body, offset, length);
         }

@@ -9,7 +9,7 @@ import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.gatun.ipc.server.UserQuota;
 
 /**
@@ -24,11 +24,11 @@ final class CpgIterations {
 
     /** A snapshot of the process list with a cursor. */
     private static final class Iteration {
-        private final ClientSession owner;
+        private final ConnectedClient owner;
         private final List<CpgGroupMember> entries = new ArrayList<>();
         private int next;
 
-        private Iteration(final ClientSession owner) {
+        private Iteration(final ConnectedClient owner) {
             this.owner = owner;
         }
 
@@ -48,17 +48,17 @@ final class CpgIterations {
     }
 
     /** Starts an iteration over the group names, over one group, or over all processes for any other type. */
-    void initialise(final ClientSession session, final MessageReader request) {
+    void initialise(final ConnectedClient client, final MessageReader request) {
         final int type = request.getInt(CpgMessages.ITERATION_TYPE);
         final CpgGroup only = groups.find(request, CpgMessages.REQUEST_GROUP);
-        final Iteration iteration = new Iteration(session);
+        final Iteration iteration = new Iteration(client);
         for (final CpgGroupMember process : groups.processes) {
             if (type != CpgMessages.ITERATE_ONE_GROUP || process.group() == only) {
                 insert(iteration.entries, process, type == CpgMessages.ITERATE_NAMES);
             }
         }
         writer.begin(CpgMessages.ITERATION_INITIALISE_RESPONSE_LENGTH);
-        final boolean fits = quota.tryAcquire(session.uid(), iteration.size());
+        final boolean fits = quota.tryAcquire(client.uid(), iteration.size());
         if (fits) {
             // The random part makes it unlikely that a stale handle from an earlier connection matches a live one.
             final long check = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
@@ -66,11 +66,11 @@ final class CpgIterations {
             iterations.put(handle, iteration);
             writer.putLong(CpgMessages.ITERATION_HANDLE, handle);
         }
-        writer.reply(session, CpgMessages.ITERATION_INITIALISE_RESPONSE, fits ? CsError.OK : CsError.NO_MEMORY);
+        writer.reply(client, CpgMessages.ITERATION_INITIALISE_RESPONSE, fits ? CsError.OK : CsError.NO_MEMORY);
     }
 
     /** Sends the next entry, whose node id and pid are 0 in an iteration over names. After its end, it restarts. */
-    void next(final ClientSession session, final MessageReader request) {
+    void next(final ConnectedClient client, final MessageReader request) {
         final Iteration iteration = iterations.get(request.getLong(CpgMessages.REQUEST_HANDLE));
         writer.begin(CpgMessages.ITERATION_NEXT_RESPONSE_LENGTH);
         CsError error = CsError.OK;
@@ -85,12 +85,12 @@ final class CpgIterations {
                     .putInt(CpgMessages.ITERATION_NODE_ID, process.nodeId())
                     .putInt(CpgMessages.ITERATION_PID, process.pid());
         }
-        writer.reply(session, CpgMessages.ITERATION_NEXT_RESPONSE, error);
+        writer.reply(client, CpgMessages.ITERATION_NEXT_RESPONSE, error);
     }
 
-    void finalise(final ClientSession session, final MessageReader request) {
+    void finalise(final ConnectedClient client, final MessageReader request) {
         final boolean known = close(request.getLong(CpgMessages.REQUEST_HANDLE));
-        writer.replyStatus(session, CpgMessages.ITERATION_FINALISE_RESPONSE, known ? CsError.OK : CsError.LIBRARY);
+        writer.replyStatus(client, CpgMessages.ITERATION_FINALISE_RESPONSE, known ? CsError.OK : CsError.LIBRARY);
     }
 
     /** Closes an iteration, and returns false if the handle is unknown. */
@@ -103,7 +103,7 @@ final class CpgIterations {
     }
 
     /** Closes all iterations of a client. */
-    void closeAll(final ClientSession owner) {
+    void closeAll(final ConnectedClient owner) {
         iterations.entrySet().stream()
                 .filter(entry -> entry.getValue().owner == owner)
                 .map(Map.Entry::getKey)

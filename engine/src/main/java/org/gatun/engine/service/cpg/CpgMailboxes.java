@@ -86,7 +86,7 @@ final class CpgMailboxes {
             beginEvent(MailboxMessages.MESSAGE_EVENT, context.localNodeId(), from.incarnation, length);
             final CpgConnection addressee = localMailbox(from.group, to);
             if (addressee != null && backpressure.admits(addressee)) {
-                addressee.session.event(event.segment(), 0, event.length(), request.segment(), data, length);
+                addressee.client.event(event.segment(), 0, event.length(), request.segment(), data, length);
                 backpressure.onDelivered(from, addressee, event.length() + length);
             }
             return true;
@@ -131,7 +131,7 @@ final class CpgMailboxes {
                 beginEvent(MailboxMessages.MESSAGE_EVENT, nodeId, from, length);
                 final CpgConnection addressee = localMailbox(group, message.getLong(TO));
                 if (addressee != null && backpressure.admitsRemote(from, addressee, event.length() + length)) {
-                    addressee.session.event(
+                    addressee.client.event(
                             event.segment(), 0, event.length(), message.segment(), message.offsetOf(DATA), length);
                 }
             }
@@ -139,7 +139,7 @@ final class CpgMailboxes {
                 beginEvent(MailboxMessages.EXIT_EVENT, nodeId, from, 0);
                 for (final CpgConnection connection : group.connections) {
                     if (connection.isServerMailbox() && connection.receives()) {
-                        connection.session.event(event.segment(), 0, event.length(), event.segment(), 0, 0);
+                        connection.client.event(event.segment(), 0, event.length(), event.segment(), 0, 0);
                     }
                 }
             }

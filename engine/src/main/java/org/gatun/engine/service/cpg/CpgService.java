@@ -17,13 +17,13 @@ import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.srp.state.LatencyHistogram;
+import org.gatun.engine.totem.srp.stats.LatencyHistogram;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.MailboxMessages;
 import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.gatun.natives.abi.LinuxAbi;
 import org.slf4j.Logger;
 
@@ -105,14 +105,14 @@ public final class CpgService extends Service {
                 CpgExecMessages.PARTIAL_MULTICAST, CpgExecMessages.PARTIAL_DATA, delivery::onPartialMulticast);
         context.onRequests(
                 flowControlled(CpgMessages.JOIN_LENGTH, this::join),
-                flowControlled(CpgMessages.LEAVE_LENGTH, (session, request) -> leave(session)),
+                flowControlled(CpgMessages.LEAVE_LENGTH, (client, request) -> leave(client)),
                 flowControlled(CpgMessages.MULTICAST_DATA, this::multicast).withoutResponse(),
                 unthrottled(CpgMessages.MEMBERSHIP_GET_LENGTH, this::membershipGet),
                 unthrottled(0, this::localGet),
                 unthrottled(CpgMessages.ITERATION_INITIALISE_LENGTH, iterations::initialise),
                 unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH, iterations::next),
                 unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH, iterations::finalise),
-                flowControlled(0, (session, request) -> finalise(session)),
+                flowControlled(0, (client, request) -> finalise(client)),
                 flowControlled(CpgMessages.ALLOC_LENGTH, this::zeroCopyAlloc),
                 flowControlled(CpgMessages.FREE_LENGTH, this::zeroCopyFree),
                 flowControlled(CpgMessages.EXECUTE_LENGTH, this::zeroCopyExecute),
@@ -174,8 +174,8 @@ public final class CpgService extends Service {
     }
 
     @Override
-    public boolean carriesQuorum(final ClientSession session) {
-        return session.attachment() instanceof final CpgConnection connection && connection.incarnation != 0;
+    public boolean carriesQuorum(final ConnectedClient client) {
+        return client.attachment() instanceof final CpgConnection connection && connection.incarnation != 0;
     }
 
     @Override
@@ -189,18 +189,18 @@ public final class CpgService extends Service {
     }
 
     @Override
-    public void connected(final ClientSession session) {
-        final CpgConnection connection = new CpgConnection(session, ++connectionCount, new ZeroCopyBuffers(background));
-        session.attach(connection);
+    public void connected(final ConnectedClient client) {
+        final CpgConnection connection = new CpgConnection(client, ++connectionCount, new ZeroCopyBuffers(background));
+        client.attach(connection);
         notifier.connections.addFirst(connection);
     }
 
     @Override
-    public void disconnected(final ClientSession session) {
-        final CpgConnection connection = connection(session);
+    public void disconnected(final ConnectedClient client) {
+        final CpgConnection connection = connection(client);
         notifier.connections.remove(connection);
         gate.discard(connection);
-        iterations.closeAll(session);
+        iterations.closeAll(client);
         connection.zeroCopy.close();
         final CpgGroup group = connection.group;
         if (connection.canSend()) {
@@ -213,8 +213,8 @@ public final class CpgService extends Service {
         }
     }
 
-    private void join(final ClientSession session, final MessageReader request) {
-        writer.replyStatus(session, CpgMessages.JOIN_RESPONSE, startJoin(connection(session), request));
+    private void join(final ConnectedClient client, final MessageReader request) {
+        writer.replyStatus(client, CpgMessages.JOIN_RESPONSE, startJoin(connection(client), request));
     }
 
     private CsError startJoin(final CpgConnection connection, final MessageReader request) {
@@ -282,8 +282,8 @@ public final class CpgService extends Service {
      * Leaves the connection's own group. The name and pid in the request are ignored: wrong values would keep this
      * member in its group forever, or remove another member.
      */
-    private void leave(final ClientSession session) {
-        final CpgConnection connection = connection(session);
+    private void leave(final ConnectedClient client) {
+        final CpgConnection connection = connection(client);
         final CsError error = switch (connection.state) {
             case UNJOINED, LEAVE_STARTED -> CsError.NOT_EXIST;
             case JOIN_STARTED -> CsError.BUSY;
@@ -294,11 +294,11 @@ public final class CpgService extends Service {
         if (error == CsError.OK) {
             connection.state = CpgConnection.State.LEAVE_STARTED;
         }
-        writer.replyStatus(session, CpgMessages.LEAVE_RESPONSE, error);
+        writer.replyStatus(client, CpgMessages.LEAVE_RESPONSE, error);
     }
 
-    private void multicast(final ClientSession session, final MessageReader request) {
-        final CpgConnection connection = connection(session);
+    private void multicast(final ConnectedClient client, final MessageReader request) {
+        final CpgConnection connection = connection(client);
         final int length = request.getInt(CpgMessages.MULTICAST_MESSAGE_LENGTH);
         final int maxLength = Math.min(request.length() - CpgMessages.MULTICAST_DATA, CpgExecMessages.MESSAGE_MAX);
         final long data = request.offsetOf(CpgMessages.MULTICAST_DATA);
@@ -306,37 +306,33 @@ public final class CpgService extends Service {
             warn(
                     notJoined,
                     "Dropped a multicast from a client that has not joined the group: pid={}, length={}",
-                    session,
+                    client,
                     length);
         } else if (length < 0 || length > maxLength) {
-            warn(wrongLength, "Dropped a client multicast with an invalid length: pid={}, length={}", session, length);
+            warn(wrongLength, "Dropped a client multicast with an invalid length: pid={}, length={}", client, length);
         } else if (!sender.multicast(connection, isSafe(request), request.segment(), data, length)) {
-            warnQueueFull(session, length);
+            warnQueueFull(client, length);
         }
     }
 
-    private void sendToMailbox(final ClientSession session, final MessageReader request) {
+    private void sendToMailbox(final ConnectedClient client, final MessageReader request) {
         if (request.getLong(MailboxMessages.SEND_INCARNATION) == 0) {
             warn(
                     wrongVersion,
                     "A store's client has an older protocol than this engine, and gets no reply. Upgrade its jars: pid={}, length={}",
-                    session,
+                    client,
                     request.length());
-        } else if (!mailboxes.send(connection(session), request)) {
-            warnQueueFull(session, request.length() - MailboxMessages.SEND_DATA);
+        } else if (!mailboxes.send(connection(client), request)) {
+            warnQueueFull(client, request.length() - MailboxMessages.SEND_DATA);
         }
     }
 
-    private void warnQueueFull(final ClientSession session, final int length) {
-        warn(
-                queueFull,
-                "Dropped a client multicast because the send queue is full: pid={}, length={}",
-                session,
-                length);
+    private void warnQueueFull(final ConnectedClient client, final int length) {
+        warn(queueFull, "Dropped a client multicast because the send queue is full: pid={}, length={}", client, length);
     }
 
-    private void partialMulticast(final ClientSession session, final MessageReader request) {
-        writer.replyStatus(session, CpgMessages.PARTIAL_MULTICAST_RESPONSE, sendFragment(connection(session), request));
+    private void partialMulticast(final ConnectedClient client, final MessageReader request) {
+        writer.replyStatus(client, CpgMessages.PARTIAL_MULTICAST_RESPONSE, sendFragment(connection(client), request));
     }
 
     private CsError sendFragment(final CpgConnection connection, final MessageReader request) {
@@ -355,65 +351,65 @@ public final class CpgService extends Service {
                 : CsError.NOT_EXIST;
     }
 
-    private void membershipGet(final ClientSession session, final MessageReader request) {
+    private void membershipGet(final ConnectedClient client, final MessageReader request) {
         final CpgGroup group = groups.find(request, CpgMessages.REQUEST_GROUP);
         final List<CpgGroupMember> all = group == null ? List.of() : CpgGroupMember.ordinary(group.processes);
         final int count = Math.min(all.size(), CpgMessages.MEMBERSHIP_RECORDS_MAX);
         writer.begin(CpgMessages.MEMBERSHIP_RESPONSE_LENGTH).putInt(CpgMessages.MEMBERSHIP_COUNT, count);
         CpgGroupMember.putAll(
                 writer, CpgMessages.MEMBERSHIP_RECORDS, all.subList(0, count), CpgMessages.REASON_UNDEFINED);
-        writer.reply(session, CpgMessages.MEMBERSHIP_RESPONSE, CsError.OK);
+        writer.reply(client, CpgMessages.MEMBERSHIP_RESPONSE, CsError.OK);
     }
 
-    private void sendDatagram(final ClientSession session, final MessageReader request) {
-        datagrams.send(connection(session), request);
+    private void sendDatagram(final ConnectedClient client, final MessageReader request) {
+        datagrams.send(connection(client), request);
     }
 
-    private void localGet(final ClientSession session, final MessageReader request) {
+    private void localGet(final ConnectedClient client, final MessageReader request) {
         final boolean enables = request.length() >= CpgMessages.ENABLE_LENGTH
                 && request.getLong(CpgMessages.ENABLE_MAGIC) == CpgMessages.DATAGRAMS_MAGIC;
-        connection(session).hasDatagrams |= enables;
+        connection(client).hasDatagrams |= enables;
         writer.begin(enables ? CpgMessages.ENABLE_RESPONSE_LENGTH : CpgMessages.LOCAL_GET_RESPONSE_LENGTH)
                 .putInt(CpgMessages.LOCAL_GET_NODE_ID, context.localNodeId());
         if (enables) {
             writer.putInt(CpgMessages.ENABLE_RESPONSE_VERSION, CpgMessages.EXTENSIONS_VERSION);
         }
-        writer.reply(session, CpgMessages.LOCAL_GET_RESPONSE, CsError.OK);
+        writer.reply(client, CpgMessages.LOCAL_GET_RESPONSE, CsError.OK);
     }
 
-    private void finalise(final ClientSession session) {
-        connection(session).isFinalised = true;
-        notifier.connections.remove(connection(session));
-        writer.replyStatus(session, CpgMessages.FINALISE_RESPONSE, CsError.OK);
+    private void finalise(final ConnectedClient client) {
+        connection(client).isFinalised = true;
+        notifier.connections.remove(connection(client));
+        writer.replyStatus(client, CpgMessages.FINALISE_RESPONSE, CsError.OK);
     }
 
-    private void zeroCopyAlloc(final ClientSession session, final MessageReader request) {
+    private void zeroCopyAlloc(final ConnectedClient client, final MessageReader request) {
         if (staging.byteSize() == 0) {
             staging = Arena.ofAuto().allocate(CpgExecMessages.MESSAGE_MAX, 8);
         }
         final String file = request.getText(CpgMessages.ALLOC_PATH, CpgMessages.ALLOC_PATH_CAPACITY);
         final long size = request.getLong(CpgMessages.ALLOC_MAP_SIZE);
-        connection(session).zeroCopy.map(file, size, session.uid(), session.gid(), result -> {
+        connection(client).zeroCopy.map(file, size, client.uid(), client.gid(), result -> {
             if (result < 0) {
-                warn(bufferRejected, "Cannot map a client's zero-copy buffer: pid={}, errno={}", session, -result);
+                warn(bufferRejected, "Cannot map a client's zero-copy buffer: pid={}, errno={}", client, -result);
             }
-            writer.replyStatus(session, 0, result < 0 ? CsError.LIBRARY : CsError.OK);
+            writer.replyStatus(client, 0, result < 0 ? CsError.LIBRARY : CsError.OK);
         });
     }
 
-    private void zeroCopyFree(final ClientSession session, final MessageReader request) {
-        final boolean known = connection(session).zeroCopy.unmap(request.getLong(CpgMessages.FREE_SERVER_ADDRESS));
-        writer.replyStatus(session, 0, known ? CsError.OK : CsError.INVALID_PARAM);
+    private void zeroCopyFree(final ConnectedClient client, final MessageReader request) {
+        final boolean known = connection(client).zeroCopy.unmap(request.getLong(CpgMessages.FREE_SERVER_ADDRESS));
+        writer.replyStatus(client, 0, known ? CsError.OK : CsError.INVALID_PARAM);
     }
 
-    private void zeroCopyExecute(final ClientSession session, final MessageReader request) {
-        final CpgConnection connection = connection(session);
+    private void zeroCopyExecute(final ConnectedClient client, final MessageReader request) {
+        final CpgConnection connection = connection(client);
         final int length =
                 connection.zeroCopy.copyMessage(request.getLong(CpgMessages.EXECUTE_SERVER_ADDRESS), staging);
         final CsError error;
         if (length == -LinuxAbi.EFAULT) {
-            final long uid = Integer.toUnsignedLong(session.uid());
-            warn(bufferTruncated, "A client truncated the file of its zero-copy buffer: pid={}, uid={}", session, uid);
+            final long uid = Integer.toUnsignedLong(client.uid());
+            warn(bufferTruncated, "A client truncated the file of its zero-copy buffer: pid={}, uid={}", client, uid);
             error = CsError.LIBRARY;
         } else if (length < 0) {
             error = CsError.INVALID_PARAM;
@@ -422,12 +418,12 @@ public final class CpgService extends Service {
         } else {
             error = result(sender.multicast(connection, connection.zeroCopy.isSafe(), staging, 0, length));
         }
-        writer.replyStatus(session, CpgMessages.EXECUTE_RESPONSE, error);
+        writer.replyStatus(client, CpgMessages.EXECUTE_RESPONSE, error);
     }
 
-    private void warn(final RateLimiter limit, final String format, final ClientSession session, final long value) {
+    private void warn(final RateLimiter limit, final String format, final ConnectedClient client, final long value) {
         if (limit.permits(context.timers().nowNs())) {
-            LOGGER.warn(format + " ({} similar messages suppressed)", session.pid(), value, limit.takeSuppressed());
+            LOGGER.warn(format + " ({} similar messages suppressed)", client.pid(), value, limit.takeSuppressed());
         }
     }
 
@@ -440,7 +436,7 @@ public final class CpgService extends Service {
         return request.getInt(CpgMessages.MULTICAST_GUARANTEE) == CpgMessages.GUARANTEE_SAFE;
     }
 
-    private static CpgConnection connection(final ClientSession session) {
-        return (CpgConnection) session.attachment();
+    private static CpgConnection connection(final ConnectedClient client) {
+        return (CpgConnection) client.attachment();
     }
 }

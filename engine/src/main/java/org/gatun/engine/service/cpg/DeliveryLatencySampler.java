@@ -1,6 +1,6 @@
 package org.gatun.engine.service.cpg;
 
-import org.gatun.engine.totem.srp.state.LatencyHistogram;
+import org.gatun.engine.totem.srp.stats.LatencyHistogram;
 
 /**
  * Samples the latency from sending a local client's message to its delivery on this node. A node receives its own

@@ -51,8 +51,8 @@ final class MailboxBackpressure {
         private long progressNs;
 
         Wait(final CpgConnection addressee, final long nowNs, final Runnable onEnd) {
-            dispatchedEvents = addressee.session.dispatchedEvents();
-            eventsAhead = addressee.session.queued();
+            dispatchedEvents = addressee.client.dispatchedEvents();
+            eventsAhead = addressee.client.queued();
             progressNs = nowNs;
             this.addressee = addressee;
             this.onEnd = onEnd;
@@ -74,7 +74,7 @@ final class MailboxBackpressure {
 
     /** Returns whether a message of another node may be passed to a mailbox. */
     boolean admitsRemote(final long from, final CpgConnection to, final int length) {
-        if (!to.isServerMailbox() || to.session.backlogShare() < LONG_BACKLOG) {
+        if (!to.isServerMailbox() || to.client.backlogShare() < LONG_BACKLOG) {
             return true;
         }
         if (!remoteBytes.containsKey(to)) {
@@ -86,29 +86,29 @@ final class MailboxBackpressure {
 
     /** Returns whether a message of this node may be passed to a mailbox. */
     boolean admits(final CpgConnection to) {
-        return !to.isServerMailbox() || to.session.backlogShare() < MAX_BACKLOG || drop(to);
+        return !to.isServerMailbox() || to.client.backlogShare() < MAX_BACKLOG || drop(to);
     }
 
     private boolean drop(final CpgConnection to) {
         if (drops.permits(timers.nowNs())) {
             LOGGER.warn(
                     "Dropped a message for a server that reads too slowly: pid={} ({} similar messages suppressed)",
-                    to.session.pid(),
+                    to.client.pid(),
                     drops.takeSuppressed());
         }
         return false;
     }
 
     void onDelivered(final CpgConnection from, final CpgConnection to, final int length) {
-        if (!to.session.isQueueing() || MailboxMessages.isServer(from.incarnation)) {
+        if (!to.client.isQueueing() || MailboxMessages.isServer(from.incarnation)) {
             return;
         }
         from.queuedBytes += length;
-        final boolean isReading = to.session.dispatchedEvents() != to.eventsWhenStuck;
-        if (from.queuedBytes >= MAX_QUEUED_BYTES || (isReading && to.session.backlogShare() >= LONG_BACKLOG)) {
+        final boolean isReading = to.client.dispatchedEvents() != to.eventsWhenStuck;
+        if (from.queuedBytes >= MAX_QUEUED_BYTES || (isReading && to.client.backlogShare() >= LONG_BACKLOG)) {
             from.queuedBytes = 0;
-            from.session.suspendRequests();
-            await(to, from.session::resumeRequests);
+            from.client.suspendRequests();
+            await(to, from.client::resumeRequests);
         }
     }
 
@@ -125,14 +125,14 @@ final class MailboxBackpressure {
     }
 
     private boolean endIfDue(final Wait wait) {
-        final long dispatched = wait.addressee.session.dispatchedEvents();
+        final long dispatched = wait.addressee.client.dispatchedEvents();
         if (dispatched != wait.dispatchedEvents) {
             // The counter falls when the statistics are cleared.
             wait.eventsAhead -= Math.max(0, dispatched - wait.dispatchedEvents);
             wait.dispatchedEvents = dispatched;
             wait.progressNs = timers.nowNs();
         }
-        final boolean hasCaughtUp = wait.eventsAhead <= 0 || !wait.addressee.session.isQueueing();
+        final boolean hasCaughtUp = wait.eventsAhead <= 0 || !wait.addressee.client.isQueueing();
         final boolean isStuck = timers.nowNs() - wait.progressNs >= MAX_IDLE_NS;
         if (isStuck) {
             wait.addressee.eventsWhenStuck = dispatched;

@@ -69,7 +69,7 @@ final class MailboxExits {
         return commitment != null
                 && connection.isMailbox
                 && connection.canSend()
-                && connection.session.isInEngineProcess();
+                && connection.client.isInEngineProcess();
     }
 
     /** Repeats the announcements, after the synchronisation if one is running. */
@@ -89,7 +89,7 @@ final class MailboxExits {
     /** Called when the connection of a member has ended without a leave. */
     void onLost(final CpgConnection connection) {
         if (connection.isMailbox) {
-            add(connection.group, connection.incarnation, connection.session.exitCheck());
+            add(connection.group, connection.incarnation, connection.client.exitCheck());
         }
     }
 

@@ -20,7 +20,7 @@ import org.gatun.engine.service.votequorum.VoteQuorumService;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.QuorumMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.slf4j.Logger;
 
 /**
@@ -34,9 +34,9 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
     private static final Logger LOGGER = Loggers.get("QUORUM");
     private static final int[] NONE = {};
 
-    private final ArrayDeque<ClientSession> trackers = new ArrayDeque<>();
+    private final ArrayDeque<ConnectedClient> trackers = new ArrayDeque<>();
     /** The clients that have selected model 1, which has separate quorum and nodelist events. */
-    private final Set<ClientSession> modelV1 = new HashSet<>();
+    private final Set<ConnectedClient> modelV1 = new HashSet<>();
 
     private final MessageWriter writer = new MessageWriter();
     private ServiceContext context;
@@ -69,10 +69,10 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
         context = serviceContext;
         context.onSynchronisation(this);
         context.onRequests(
-                unthrottled(0, (session, request) -> getQuorate(session)),
+                unthrottled(0, (client, request) -> getQuorate(client)),
                 unthrottled(QuorumMessages.ARGUMENT_REQUEST_LENGTH, this::trackStart),
-                unthrottled(0, (session, request) -> trackStop(session)),
-                unthrottled(0, (session, request) -> reply(session, QuorumMessages.GET_TYPE_RESPONSE, hasProvider)),
+                unthrottled(0, (client, request) -> trackStop(client)),
+                unthrottled(0, (client, request) -> reply(client, QuorumMessages.GET_TYPE_RESPONSE, hasProvider)),
                 unthrottled(QuorumMessages.ARGUMENT_REQUEST_LENGTH, this::modelGetType));
         final String provider = context.config().getString("quorum.provider");
         hasProvider = provider != null;
@@ -84,9 +84,9 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
     }
 
     @Override
-    public void disconnected(final ClientSession session) {
-        trackers.remove(session);
-        modelV1.remove(session);
+    public void disconnected(final ConnectedClient client) {
+        trackers.remove(client);
+        modelV1.remove(client);
     }
 
     @Override
@@ -124,7 +124,7 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
     @Override
     public void syncActivate() {
         oldMembers = members;
-        trackers.forEach(session -> sendNodelist(session, joined, left));
+        trackers.forEach(client -> sendNodelist(client, joined, left));
     }
 
     @Override
@@ -141,67 +141,67 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
         viewRingId = ringId;
         log("Members", "members", view);
         context.sequencer().onQuorumState(quorate);
-        trackers.forEach(session -> sendQuorum(session, quorate));
+        trackers.forEach(client -> sendQuorum(client, quorate));
         context.flowControlChanged();
     }
 
     @Override
-    public boolean isTrackingQuorum(final ClientSession session) {
-        return trackers.contains(session);
+    public boolean isTrackingQuorum(final ConnectedClient client) {
+        return trackers.contains(client);
     }
 
     @Override
     public void reportQuorumLoss(final int pid) {
         trackers.stream()
-                .filter(session -> session.pid() == pid)
-                .forEach(session -> sendQuorum(session, /* isQuorate= */ false));
+                .filter(client -> client.pid() == pid)
+                .forEach(client -> sendQuorum(client, /* isQuorate= */ false));
     }
 
-    private void getQuorate(final ClientSession session) {
+    private void getQuorate(final ConnectedClient client) {
         reply(
-                session,
+                client,
                 QuorumMessages.GET_QUORATE_RESPONSE,
-                quorate && !context.sequencer().hidesQuorumFrom(session));
+                quorate && !context.sequencer().hidesQuorumFrom(client));
     }
 
-    private void modelGetType(final ClientSession session, final MessageReader request) {
+    private void modelGetType(final ConnectedClient client, final MessageReader request) {
         final int model = request.getInt(QuorumMessages.ARGUMENT);
         if (model == 0) {
-            modelV1.remove(session);
+            modelV1.remove(client);
         } else if (model == 1) {
-            modelV1.add(session);
+            modelV1.add(client);
         }
         final CsError error = model == 0 || model == 1 ? CsError.OK : CsError.INVALID_PARAM;
-        result(hasProvider).reply(session, QuorumMessages.MODEL_GET_TYPE_RESPONSE, error);
+        result(hasProvider).reply(client, QuorumMessages.MODEL_GET_TYPE_RESPONSE, error);
     }
 
-    private void trackStart(final ClientSession session, final MessageReader request) {
+    private void trackStart(final ConnectedClient client, final MessageReader request) {
         final int flags = request.getInt(QuorumMessages.ARGUMENT);
         if ((flags & (QuorumMessages.TRACK_CURRENT | QuorumMessages.TRACK_CHANGES)) != 0) {
-            sendNodelist(session, NONE, NONE);
-            sendQuorum(session, quorate);
+            sendNodelist(client, NONE, NONE);
+            sendQuorum(client, quorate);
         }
-        final boolean isTracking = trackers.contains(session);
+        final boolean isTracking = trackers.contains(client);
         if (!isTracking && (flags & (QuorumMessages.TRACK_CHANGES | QuorumMessages.TRACK_CHANGES_ONLY)) != 0) {
-            trackers.addFirst(session);
+            trackers.addFirst(client);
         }
-        writer.replyStatus(session, QuorumMessages.TRACK_START_RESPONSE, isTracking ? CsError.EXIST : CsError.OK);
+        writer.replyStatus(client, QuorumMessages.TRACK_START_RESPONSE, isTracking ? CsError.EXIST : CsError.OK);
     }
 
-    private void trackStop(final ClientSession session) {
-        trackers.remove(session);
-        writer.replyStatus(session, QuorumMessages.TRACK_STOP_RESPONSE, CsError.OK);
+    private void trackStop(final ConnectedClient client) {
+        trackers.remove(client);
+        writer.replyStatus(client, QuorumMessages.TRACK_STOP_RESPONSE, CsError.OK);
     }
 
-    private void sendQuorum(final ClientSession session, final boolean isQuorate) {
-        if (modelV1.contains(session)) {
+    private void sendQuorum(final ConnectedClient client, final boolean isQuorate) {
+        if (modelV1.contains(client)) {
             writer.begin(QuorumMessages.QUORUM_LENGTH + Integer.BYTES * view.length)
                     .putInt(QuorumMessages.QUORUM_QUORATE, isQuorate ? 1 : 0)
                     .putRingId(QuorumMessages.QUORUM_RING, viewRingId)
                     .putInt(QuorumMessages.QUORUM_COUNT, view.length)
                     .putInts(QuorumMessages.QUORUM_NODES, view)
                     .putHeader(QuorumMessages.QUORUM_EVENT, writer.length(), CsError.OK);
-            context.sequencer().sendQuorumEvent(session, writer);
+            context.sequencer().sendQuorumEvent(client, writer);
         } else {
             writer.begin(QuorumMessages.NOTIFICATION_LENGTH + Integer.BYTES * view.length)
                     .putInt(QuorumMessages.NOTIFICATION_QUORATE, isQuorate ? 1 : 0)
@@ -209,12 +209,12 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
                     .putInt(QuorumMessages.NOTIFICATION_COUNT, view.length)
                     .putInts(QuorumMessages.NOTIFICATION_NODES, view)
                     .putHeader(QuorumMessages.NOTIFICATION_EVENT, writer.length(), CsError.OK);
-            context.sequencer().sendQuorumEvent(session, writer);
+            context.sequencer().sendQuorumEvent(client, writer);
         }
     }
 
-    private void sendNodelist(final ClientSession session, final int[] joinedNodes, final int[] leftNodes) {
-        if (modelV1.contains(session)) {
+    private void sendNodelist(final ConnectedClient client, final int[] joinedNodes, final int[] leftNodes) {
+        if (modelV1.contains(client)) {
             final int[] nodes = Stream.of(members, joinedNodes, leftNodes)
                     .flatMapToInt(Arrays::stream)
                     .toArray();
@@ -225,7 +225,7 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
                     .putInt(QuorumMessages.NODELIST_LEFT, leftNodes.length)
                     .putInts(QuorumMessages.NODELIST_NODES, nodes)
                     .putHeader(QuorumMessages.NODELIST_EVENT, writer.length(), CsError.OK);
-            context.sequencer().sendQuorumEvent(session, writer);
+            context.sequencer().sendQuorumEvent(client, writer);
         }
     }
 
@@ -233,7 +233,7 @@ public final class QuorumService extends Service implements QuorumCallback, Sync
         return writer.begin(QuorumMessages.RESULT_RESPONSE_LENGTH).putInt(QuorumMessages.RESULT, value ? 1 : 0);
     }
 
-    private void reply(final ClientSession session, final int id, final boolean value) {
-        result(value).reply(session, id, CsError.OK);
+    private void reply(final ConnectedClient client, final int id, final boolean value) {
+        result(value).reply(client, id, CsError.OK);
     }
 }

@@ -8,7 +8,7 @@ import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 
 /** The extra information: bytes that the quorum device of a member publishes to the others. Confined to the ring thread. */
 final class ExtraInfo {
@@ -27,7 +27,7 @@ final class ExtraInfo {
         this.listener = listener;
     }
 
-    void set(final ClientSession session, final MessageReader request) {
+    void set(final ConnectedClient client, final MessageReader request) {
         final byte[] info = read(request, VoteQuorumMessages.ARGUMENT, VoteQuorumMessages.SET_EXTRA_INFO_BYTES);
         final CsError result;
         if (isBarred()) {
@@ -42,10 +42,10 @@ final class ExtraInfo {
         } else {
             result = CsError.TRY_AGAIN;
         }
-        writer.replyStatus(session, VoteQuorumMessages.STATUS_RESPONSE, result);
+        writer.replyStatus(client, VoteQuorumMessages.STATUS_RESPONSE, result);
     }
 
-    void get(final ClientSession session, final MessageReader request) {
+    void get(final ConnectedClient client, final MessageReader request) {
         final int id = request.getInt(VoteQuorumMessages.ARGUMENT);
         final boolean isKnown = id == 0 || count.find(id) != null;
         final byte[] info = isBarred() ? NONE : infos.getOrDefault(id, NONE);
@@ -53,7 +53,7 @@ final class ExtraInfo {
                 .putInt(VoteQuorumMessages.EXTRA_INFO_SIZE, info.length)
                 .putBytes(VoteQuorumMessages.EXTRA_INFO_BYTES, MemorySegment.ofArray(info))
                 .reply(
-                        session,
+                        client,
                         VoteQuorumMessages.EXTRA_INFO_RESPONSE,
                         isBarred() ? CsError.ACCESS : isKnown ? CsError.OK : CsError.NOT_EXIST);
     }

@@ -11,7 +11,7 @@ import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.slf4j.Logger;
 
 /**
@@ -30,7 +30,7 @@ final class Qdevice {
     private final ServiceTimers.Timer timer;
     private String name = "";
     private String requestedName = "";
-    private ClientSession requester;
+    private ConnectedClient requester;
     private QuorumSettings.Device settings = QuorumSettings.Device.DEFAULT;
     private boolean awaited;
 
@@ -85,21 +85,21 @@ final class Qdevice {
         }
     }
 
-    void register(final ClientSession session, final MessageReader request) {
+    void register(final ConnectedClient client, final MessageReader request) {
         final String deviceName = nameAt(request, VoteQuorumMessages.ARGUMENT);
         if (!isKnown() || deviceName.equals(name)) {
-            context.control().onQuorumDeviceStart(session.pid());
+            context.control().onQuorumDeviceStart(client.pid());
         }
         if (!settings.canOperate()) {
-            reply(session, CsError.ACCESS);
+            reply(client, CsError.ACCESS);
         } else if (count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED)) {
-            reply(session, deviceName.equals(name) ? CsError.OK : CsError.EXIST);
+            reply(client, deviceName.equals(name) ? CsError.OK : CsError.EXIST);
         } else if (isKnown() && !deviceName.equals(name)) {
-            reply(session, CsError.EXIST);
+            reply(client, CsError.EXIST);
         } else if (requester != null || !messages.sendRegister(deviceName)) {
-            reply(session, CsError.TRY_AGAIN);
+            reply(client, CsError.TRY_AGAIN);
         } else {
-            requester = session;
+            requester = client;
             requestedName = deviceName;
         }
     }
@@ -135,13 +135,13 @@ final class Qdevice {
         }
     }
 
-    void onDisconnect(final ClientSession session) {
-        if (requester == session) {
+    void onDisconnect(final ConnectedClient client) {
+        if (requester == client) {
             requester = null;
         }
     }
 
-    void unregister(final ClientSession session, final MessageReader request) {
+    void unregister(final ConnectedClient client, final MessageReader request) {
         CsError result = check(request);
         if (result == CsError.OK) {
             timer.cancel();
@@ -151,18 +151,18 @@ final class Qdevice {
             messages.sendNodeInfo(count.us);
             result = messages.sendUnregister(name) ? CsError.OK : CsError.NO_RESOURCES;
         }
-        reply(session, result);
+        reply(client, result);
     }
 
-    void update(final ClientSession session, final MessageReader request) {
+    void update(final ConnectedClient client, final MessageReader request) {
         CsError result = check(request);
         if (result == CsError.OK && !messages.sendRename(name, nameAt(request, VoteQuorumMessages.UPDATE_NEW_NAME))) {
             result = CsError.NO_RESOURCES;
         }
-        reply(session, result);
+        reply(client, result);
     }
 
-    void poll(final ClientSession session, final MessageReader request) {
+    void poll(final ConnectedClient client, final MessageReader request) {
         final RingId ring = RingIdCodec.read(request.segment(), request.offsetOf(VoteQuorumMessages.POLL_RING));
         CsError result = settings.canOperate() ? check(request) : CsError.ACCESS;
         if (result == CsError.OK && !ring.equals(count.ringId)) {
@@ -178,10 +178,10 @@ final class Qdevice {
             timer.start(settings.timeoutMs() * MS);
             endWait();
         }
-        reply(session, result);
+        reply(client, result);
     }
 
-    void masterWins(final ClientSession session, final MessageReader request) {
+    void masterWins(final ConnectedClient client, final MessageReader request) {
         final CsError result = settings.canOperate() ? check(request) : CsError.ACCESS;
         if (result == CsError.OK) {
             final boolean allow = request.getInt(VoteQuorumMessages.MASTER_WINS_ALLOW) != 0;
@@ -192,7 +192,7 @@ final class Qdevice {
             count.masterWinsAllowed = allow;
             context.config().put("runtime.votequorum.qdevice_master_wins", ConfigValue.ofU8(allow ? 1 : 0));
         }
-        reply(session, result);
+        reply(client, result);
     }
 
     /** Checks that a request names the device that is registered on this node. */
@@ -203,8 +203,8 @@ final class Qdevice {
         return nameAt(request, VoteQuorumMessages.ARGUMENT).equals(name) ? CsError.OK : CsError.INVALID_PARAM;
     }
 
-    private void reply(final ClientSession session, final CsError error) {
-        writer.replyStatus(session, VoteQuorumMessages.STATUS_RESPONSE, error);
+    private void reply(final ConnectedClient client, final CsError error) {
+        writer.replyStatus(client, VoteQuorumMessages.STATUS_RESPONSE, error);
     }
 
     private static String nameAt(final MessageReader message, final int field) {

@@ -23,7 +23,7 @@ import org.gatun.engine.totem.RingId;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 import org.slf4j.Logger;
 
 /**
@@ -94,8 +94,8 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     }
 
     @Override
-    public boolean isTrackingQuorum(final ClientSession session) {
-        return trackers.contains(session);
+    public boolean isTrackingQuorum(final ConnectedClient client) {
+        return trackers.contains(client);
     }
 
     @Override
@@ -161,7 +161,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                 unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, requests::setExpected),
                 unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, requests::setVotes),
                 unthrottled(VoteQuorumMessages.TRACK_START_LENGTH, trackers::trackStart),
-                unthrottled(0, (session, request) -> trackers.trackStop(session)),
+                unthrottled(0, (client, request) -> trackers.trackStop(client)),
                 unthrottled(VoteQuorumMessages.NAME_REQUEST_LENGTH, qdevice::register),
                 unthrottled(VoteQuorumMessages.NAME_REQUEST_LENGTH, qdevice::unregister),
                 unthrottled(VoteQuorumMessages.UPDATE_LENGTH, qdevice::update),
@@ -180,9 +180,9 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     }
 
     @Override
-    public void disconnected(final ClientSession session) {
-        trackers.remove(session);
-        qdevice.onDisconnect(session);
+    public void disconnected(final ConnectedClient client) {
+        trackers.remove(client);
+        qdevice.onDisconnect(client);
     }
 
     // ---- run-time configuration

@@ -12,7 +12,7 @@ import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 
 /**
  * The clients subscribed to votequorum notifications. Encodes and sends their events. Confined to the ring thread.
@@ -21,9 +21,9 @@ import org.gatun.ipc.server.ClientSession;
  * extra information that have asked for it, or have loaded the libvotequorum of corosync 3.2 or later.
  */
 final class VoteQuorumSubscribers {
-    private record Tracker(ClientSession session, long context) {}
+    private record Tracker(ConnectedClient client, long context) {}
 
-    /** The attachment of a session whose library is being examined, or has been. */
+    /** The attachment of a client whose library is being examined, or has been. */
     private enum Library {
         OLD,
         KNOWS_EXTRA_INFO
@@ -49,8 +49,8 @@ final class VoteQuorumSubscribers {
         this.count = count;
     }
 
-    void trackStart(final ClientSession session, final MessageReader request) {
-        final Tracker tracker = new Tracker(session, request.getLong(VoteQuorumMessages.TRACK_CONTEXT));
+    void trackStart(final ConnectedClient client, final MessageReader request) {
+        final Tracker tracker = new Tracker(client, request.getLong(VoteQuorumMessages.TRACK_CONTEXT));
         final int flags = request.getInt(VoteQuorumMessages.TRACK_FLAGS);
         final boolean wantsCurrent =
                 (flags & (VoteQuorumMessages.TRACK_CURRENT | VoteQuorumMessages.TRACK_CHANGES)) != 0;
@@ -59,37 +59,37 @@ final class VoteQuorumSubscribers {
             sendQuorum(tracker, count.quorate);
         }
         final Runnable enableExtraInfo = () -> {
-            session.attach(Library.KNOWS_EXTRA_INFO);
+            client.attach(Library.KNOWS_EXTRA_INFO);
             if (wantsCurrent) {
                 extraInfo.forEach((nodeId, info) -> sendExtraInfo(tracker, nodeId, info));
             }
         };
-        if ((flags & VoteQuorumMessages.TRACK_EXTRA_INFO) != 0 || session.attachment() == Library.KNOWS_EXTRA_INFO) {
+        if ((flags & VoteQuorumMessages.TRACK_EXTRA_INFO) != 0 || client.attachment() == Library.KNOWS_EXTRA_INFO) {
             enableExtraInfo.run();
-        } else if (session.attachment() == null) {
-            session.attach(Library.OLD);
-            final Path mappings = Path.of("/proc/" + session.pid() + "/maps");
+        } else if (client.attachment() == null) {
+            client.attach(Library.OLD);
+            final Path mappings = Path.of("/proc/" + client.pid() + "/maps");
             background.execute(
                     () -> NEW_LIBRARY.matcher(TextFiles.readOrEmpty(mappings)).find() ? enableExtraInfo : () -> {});
         }
-        final boolean isTracking = contains(session);
+        final boolean isTracking = contains(client);
         if (!isTracking && (flags & (VoteQuorumMessages.TRACK_CHANGES | VoteQuorumMessages.TRACK_CHANGES_ONLY)) != 0) {
             trackers.addFirst(tracker);
         }
-        writer.replyStatus(session, VoteQuorumMessages.STATUS_RESPONSE, isTracking ? CsError.EXIST : CsError.OK);
+        writer.replyStatus(client, VoteQuorumMessages.STATUS_RESPONSE, isTracking ? CsError.EXIST : CsError.OK);
     }
 
-    void trackStop(final ClientSession session) {
-        final CsError error = remove(session) ? CsError.OK : CsError.NOT_EXIST;
-        writer.replyStatus(session, VoteQuorumMessages.STATUS_RESPONSE, error);
+    void trackStop(final ConnectedClient client) {
+        final CsError error = remove(client) ? CsError.OK : CsError.NOT_EXIST;
+        writer.replyStatus(client, VoteQuorumMessages.STATUS_RESPONSE, error);
     }
 
-    boolean contains(final ClientSession session) {
-        return trackers.stream().anyMatch(tracker -> tracker.session == session);
+    boolean contains(final ConnectedClient client) {
+        return trackers.stream().anyMatch(tracker -> tracker.client == client);
     }
 
-    boolean remove(final ClientSession session) {
-        return trackers.removeIf(tracker -> tracker.session == session);
+    boolean remove(final ConnectedClient client) {
+        return trackers.removeIf(tracker -> tracker.client == client);
     }
 
     void sendQuorumToAll() {
@@ -98,7 +98,7 @@ final class VoteQuorumSubscribers {
 
     void sendQuorumLoss(final int pid) {
         trackers.stream()
-                .filter(tracker -> tracker.session.pid() == pid)
+                .filter(tracker -> tracker.client.pid() == pid)
                 .forEach(tracker -> sendQuorum(tracker, /* isQuorate= */ false));
     }
 
@@ -108,7 +108,7 @@ final class VoteQuorumSubscribers {
 
     void sendExtraInfoToAll(final int nodeId, final byte[] info) {
         trackers.stream()
-                .filter(tracker -> tracker.session.attachment() == Library.KNOWS_EXTRA_INFO)
+                .filter(tracker -> tracker.client.attachment() == Library.KNOWS_EXTRA_INFO)
                 .forEach(tracker -> sendExtraInfo(tracker, nodeId, info));
     }
 
@@ -119,7 +119,7 @@ final class VoteQuorumSubscribers {
                 .putInt(VoteQuorumMessages.EVENT_EXTRA_INFO_SIZE, info.length)
                 .putBytes(VoteQuorumMessages.EVENT_EXTRA_INFO_BYTES, MemorySegment.ofArray(info))
                 .putHeader(VoteQuorumMessages.EXTRA_INFO_EVENT, writer.length(), CsError.OK);
-        sequencer.sendQuorumEvent(tracker.session, writer);
+        sequencer.sendQuorumEvent(tracker.client, writer);
     }
 
     void sendExpectedVotesToAll(final int votes) {
@@ -128,7 +128,7 @@ final class VoteQuorumSubscribers {
                     .putLong(VoteQuorumMessages.EVENT_CONTEXT, tracker.context)
                     .putInt(VoteQuorumMessages.EVENT_EXPECTED, votes)
                     .putHeader(VoteQuorumMessages.EXPECTED_VOTES_EVENT, writer.length(), CsError.OK);
-            sequencer.sendQuorumEvent(tracker.session, writer);
+            sequencer.sendQuorumEvent(tracker.client, writer);
         }
     }
 
@@ -145,7 +145,7 @@ final class VoteQuorumSubscribers {
                 .putInt(VoteQuorumMessages.EVENT_QUORUM_COUNT, pairs)
                 .putInts(VoteQuorumMessages.EVENT_QUORUM_NODES, states.toArray())
                 .putHeader(VoteQuorumMessages.QUORUM_EVENT, writer.length(), CsError.OK);
-        sequencer.sendQuorumEvent(tracker.session, writer);
+        sequencer.sendQuorumEvent(tracker.client, writer);
     }
 
     private void sendNodelist(final Tracker tracker) {
@@ -155,6 +155,6 @@ final class VoteQuorumSubscribers {
                 .putInt(VoteQuorumMessages.EVENT_NODELIST_COUNT, count.members.length)
                 .putInts(VoteQuorumMessages.EVENT_NODELIST_NODES, count.members)
                 .putHeader(VoteQuorumMessages.NODELIST_EVENT, writer.length(), CsError.OK);
-        sequencer.sendQuorumEvent(tracker.session, writer);
+        sequencer.sendQuorumEvent(tracker.client, writer);
     }
 }

@@ -5,7 +5,7 @@ import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
-import org.gatun.ipc.server.ClientSession;
+import org.gatun.ipc.server.ConnectedClient;
 
 /** Handles the client requests that read and set votes. Confined to the ring thread. */
 final class VoteRequestHandler {
@@ -26,7 +26,7 @@ final class VoteRequestHandler {
         this.qdevice = qdevice;
     }
 
-    void getInfo(final ClientSession session, final MessageReader request) {
+    void getInfo(final ConnectedClient client, final MessageReader request) {
         final int id = request.getInt(VoteQuorumMessages.ARGUMENT);
         final VoteNode node = id == 0 ? count.us : count.find(id);
         writer.begin(VoteQuorumMessages.INFO_LENGTH);
@@ -39,16 +39,16 @@ final class VoteRequestHandler {
                     .putInt(VoteQuorumMessages.INFO_HIGHEST, count.highestExpected())
                     .putInt(VoteQuorumMessages.INFO_TOTAL, count.votesOfMembers() + deviceVotes)
                     .putInt(VoteQuorumMessages.INFO_QUORUM, count.quorum)
-                    .putInt(VoteQuorumMessages.INFO_FLAGS, flags(session, node))
+                    .putInt(VoteQuorumMessages.INFO_FLAGS, flags(client, node))
                     .putInt(VoteQuorumMessages.INFO_QDEVICE_VOTES, count.device.votes)
                     .putText(VoteQuorumMessages.INFO_QDEVICE_NAME, VoteQuorumMessages.NAME_CAPACITY, qdevice.name());
         }
-        writer.reply(session, VoteQuorumMessages.INFO_RESPONSE, node == null ? CsError.NOT_EXIST : CsError.OK);
+        writer.reply(client, VoteQuorumMessages.INFO_RESPONSE, node == null ? CsError.NOT_EXIST : CsError.OK);
     }
 
-    private int flags(final ClientSession session, final VoteNode node) {
+    private int flags(final ConnectedClient client, final VoteNode node) {
         return bit(count.settings.twoNode(), VoteQuorumMessages.INFO_FLAG_TWO_NODE)
-                | bit(count.quorate && !sequencer.hidesQuorumFrom(session), VoteQuorumMessages.INFO_FLAG_QUORATE)
+                | bit(count.quorate && !sequencer.hidesQuorumFrom(client), VoteQuorumMessages.INFO_FLAG_QUORATE)
                 | bit(count.settings.waitForAll(), VoteQuorumMessages.INFO_FLAG_WAIT_FOR_ALL)
                 | bit(count.isLastManStanding(), VoteQuorumMessages.INFO_FLAG_LAST_MAN_STANDING)
                 | bit(count.settings.tieBreaker().isOn(), VoteQuorumMessages.INFO_FLAG_AUTO_TIE_BREAKER)
@@ -64,28 +64,28 @@ final class VoteRequestHandler {
         return on ? flag : 0;
     }
 
-    void setExpected(final ClientSession session, final MessageReader request) {
+    void setExpected(final ConnectedClient client, final MessageReader request) {
         final int votes = request.getInt(VoteQuorumMessages.ARGUMENT);
         final QuorumCalculator.Tally tally = count.calculate(QuorumCalculator.Mode.ALLOW_DECREASE, votes);
         if (votes <= 0
                 || tally.quorum() < tally.totalVotes() / 2
                 || votes < tally.totalVotes()
                 || (count.quorate && tally.quorum() > tally.totalVotes())) {
-            reply(session, CsError.INVALID_PARAM);
+            reply(client, CsError.INVALID_PARAM);
             return;
         }
         count.setExpectedOfMembers(votes);
         // The administrator overrides the configuration, including a removal of this node.
         count.successors = new int[0];
-        reconfigure(session, count.us.id, votes, VoteMessages.PARAM_EXPECTED_VOTES);
+        reconfigure(client, count.us.id, votes, VoteMessages.PARAM_EXPECTED_VOTES);
     }
 
-    void setVotes(final ClientSession session, final MessageReader request) {
+    void setVotes(final ConnectedClient client, final MessageReader request) {
         final int votes = request.getInt(VoteQuorumMessages.ARGUMENT);
         final int id = request.getInt(VoteQuorumMessages.SET_VOTES_NODE);
         final VoteNode node = id == 0 ? count.device : count.find(id);
         if (node == null) {
-            reply(session, CsError.NAME_NOT_FOUND);
+            reply(client, CsError.NAME_NOT_FOUND);
             return;
         }
         final int before = node.votes;
@@ -93,17 +93,17 @@ final class VoteRequestHandler {
         final QuorumCalculator.Tally tally = count.calculate(QuorumCalculator.Mode.ALLOW_DECREASE, 0);
         if (votes < 0 || tally.quorum() < tally.totalVotes() / 2 || tally.quorum() > tally.totalVotes()) {
             node.votes = before;
-            reply(session, CsError.INVALID_PARAM);
+            reply(client, CsError.INVALID_PARAM);
             return;
         }
-        reconfigure(session, id, votes, VoteMessages.PARAM_VOTES);
+        reconfigure(client, id, votes, VoteMessages.PARAM_VOTES);
     }
 
-    private void reconfigure(final ClientSession session, final int nodeId, final int value, final int param) {
-        reply(session, messages.sendReconfigure(nodeId, value, param) ? CsError.OK : CsError.NO_RESOURCES);
+    private void reconfigure(final ConnectedClient client, final int nodeId, final int value, final int param) {
+        reply(client, messages.sendReconfigure(nodeId, value, param) ? CsError.OK : CsError.NO_RESOURCES);
     }
 
-    private void reply(final ClientSession session, final CsError error) {
-        writer.replyStatus(session, VoteQuorumMessages.STATUS_RESPONSE, error);
+    private void reply(final ConnectedClient client, final CsError error) {
+        writer.replyStatus(client, VoteQuorumMessages.STATUS_RESPONSE, error);
     }
 }

@@ -33,7 +33,7 @@ import org.gatun.engine.journal.VoteCount.Device;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.GatherReason;
-import org.gatun.engine.totem.srp.state.StallTracker;
+import org.gatun.engine.totem.srp.stats.RingStallTimer;
 import org.gatun.engine.totem.srp.unicast.ReportExchange;
 import org.gatun.engine.worker.WorkerThread;
 import org.junit.jupiter.api.AutoClose;
@@ -58,7 +58,7 @@ class JournalRecorderTest {
     @TempDir
     private Path directory;
 
-    private StallTracker stalls;
+    private RingStallTimer stalls;
     private JournalRecorder recorder;
     private volatile long nowMs = 1000;
     private long stepMs;
@@ -67,7 +67,7 @@ class JournalRecorderTest {
 
     @BeforeEach
     void start() {
-        stalls = new StallTracker();
+        stalls = new RingStallTimer();
         recorder = new JournalRecorder(null, stalls, () -> parameters, this::nowNs, () -> nowMs + stepMs);
         members = NONE;
         form(1, 2, 3);

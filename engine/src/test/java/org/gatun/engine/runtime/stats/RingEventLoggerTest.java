@@ -8,14 +8,14 @@ import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.runtime.journal.JournalRecorder;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.srp.state.StallTracker;
+import org.gatun.engine.totem.srp.stats.RingStallTimer;
 import org.junit.jupiter.api.Test;
 
 class RingEventLoggerTest {
     private final TotemParameters parameters = new TotemParametersBuilder(2).build(7);
     private final RingEventLogger ringLog = new RingEventLogger(
             () -> parameters,
-            new JournalRecorder(null, new StallTracker(), () -> parameters, () -> 0, () -> 0),
+            new JournalRecorder(null, new RingStallTimer(), () -> parameters, () -> 0, () -> 0),
             () -> {},
             _ -> {});
 

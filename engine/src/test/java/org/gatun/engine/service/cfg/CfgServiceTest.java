@@ -15,9 +15,9 @@ import java.util.Set;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.ServiceTimers;
+import org.gatun.engine.service.TestConnection;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
-import org.gatun.engine.service.TestSession;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.Marshal;
@@ -50,7 +50,7 @@ final class CfgServiceTest {
             cryptoTimers,
             () -> members,
             () -> steps.add("notified"));
-    private TestSession session;
+    private TestConnection connection;
 
     @BeforeEach
     void connect() {
@@ -58,7 +58,7 @@ final class CfgServiceTest {
         ring.run();
         one.control().clear();
         two.control().clear();
-        session = one.connect(CfgService.ID, 100);
+        connection = one.connect(CfgService.ID, 100);
     }
 
     private static MemorySegment request(final int id, final int length, final int argument) {
@@ -70,7 +70,7 @@ final class CfgServiceTest {
         return request;
     }
 
-    private MemorySegment call(final TestSession client, final int id, final int length, final int argument) {
+    private MemorySegment call(final TestConnection client, final int id, final int length, final int argument) {
         return one.call(CfgService.ID, client, request(id, length, argument));
     }
 
@@ -82,21 +82,21 @@ final class CfgServiceTest {
         return HexFormat.of().formatHex(segment.asSlice(from, length).toArray(ValueLayout.JAVA_BYTE));
     }
 
-    private TestSession tracker(final int pid) {
-        final TestSession client = one.connect(CfgService.ID, pid);
+    private TestConnection tracker(final int pid) {
+        final TestConnection client = one.connect(CfgService.ID, pid);
         assertEquals(CsError.OK, error(call(client, CfgMessages.TRACK_START, 24, 0)));
         return client;
     }
 
-    private CsError reply(final TestSession client, final int agreed) {
+    private CsError reply(final TestConnection client, final int agreed) {
         return error(call(client, CfgMessages.REPLY_TO_SHUTDOWN, 24, agreed));
     }
 
     private void tryShutdown(final int flags) {
-        one.request(CfgService.ID, session, request(CfgMessages.TRY_SHUTDOWN, 24, flags));
+        one.request(CfgService.ID, connection, request(CfgMessages.TRY_SHUTDOWN, 24, flags));
     }
 
-    private static List<String> events(final TestSession client) {
+    private static List<String> events(final TestConnection client) {
         final List<String> texts = new ArrayList<>();
         for (final MemorySegment event : client.takeEvents()) {
             assertEquals(CfgMessages.TEST_SHUTDOWN_EVENT, ResponseHeader.id(event, 0));
@@ -110,25 +110,25 @@ final class CfgServiceTest {
     void shouldMatchCapturedResponses() {
         assertEquals(
                 "0c000000000000002000000000000000010000000000000001000000" + "00000000",
-                hex(call(session, CfgMessages.LOCAL_GET, 16, 0), 0, 32));
+                hex(call(connection, CfgMessages.LOCAL_GET, 16, 0), 0, 32));
         assertEquals(
                 "0b0000000000000030000000000000000100000000000000" + "02000000010000000a4d0002000000000000000000000000",
-                hex(call(session, CfgMessages.GET_NODE_ADDRESSES, 24, 2), 0, 48));
-        assertEquals("0a4d0001", hex(call(session, CfgMessages.GET_NODE_ADDRESSES, 24, 0), 32, 4));
-        final MemorySegment unknown = call(session, CfgMessages.GET_NODE_ADDRESSES, 24, 99);
+                hex(call(connection, CfgMessages.GET_NODE_ADDRESSES, 24, 2), 0, 48));
+        assertEquals("0a4d0001", hex(call(connection, CfgMessages.GET_NODE_ADDRESSES, 24, 0), 32, 4));
+        final MemorySegment unknown = call(connection, CfgMessages.GET_NODE_ADDRESSES, 24, 99);
         assertEquals(32, unknown.byteSize());
         assertEquals(CsError.NOT_EXIST, error(unknown));
         assertEquals(
                 "01000000000000001800000000000000" + "1300000000000000",
-                hex(call(session, CfgMessages.RING_REENABLE, 16, 0), 0, 24));
+                hex(call(connection, CfgMessages.RING_REENABLE, 16, 0), 0, 24));
         assertEquals(
                 "0d000000000000001800000000000000" + "0b00000000000000",
-                hex(call(session, CfgMessages.REPLY_TO_SHUTDOWN, 24, 1), 0, 24));
+                hex(call(connection, CfgMessages.REPLY_TO_SHUTDOWN, 24, 1), 0, 24));
     }
 
     @Test
     void shouldReportRingAndNodeStatus() {
-        final MemorySegment rings = call(session, CfgMessages.RING_STATUS_GET, 16, 0);
+        final MemorySegment rings = call(connection, CfgMessages.RING_STATUS_GET, 16, 0);
         assertEquals(10272, rings.byteSize());
         assertEquals(1, Marshal.getInt(rings, CfgMessages.RING_COUNT));
         assertEquals("0 10.77.0.1", Marshal.getText(rings, 0x20, 128));
@@ -136,7 +136,7 @@ final class CfgServiceTest {
 
         final MemorySegment request = request(CfgMessages.NODE_STATUS_GET, 32, 2);
         Marshal.putInt(request, CfgMessages.NODE_STATUS_VERSION, 1);
-        final MemorySegment status = one.call(CfgService.ID, session, request);
+        final MemorySegment status = one.call(CfgService.ID, connection, request);
         assertEquals(4200, status.byteSize());
         assertEquals(
                 "100000000000000068100000000000000100000000000000"
@@ -144,9 +144,9 @@ final class CfgServiceTest {
                         + "31302e37372e302e3200",
                 hex(status, 0, 58));
         Marshal.putInt(request, CfgMessages.ARGUMENT, 99);
-        assertEquals(CsError.FAILED_OPERATION, error(one.call(CfgService.ID, session, request)));
+        assertEquals(CsError.FAILED_OPERATION, error(one.call(CfgService.ID, connection, request)));
         Marshal.putInt(request, CfgMessages.NODE_STATUS_VERSION, 7);
-        final MemorySegment refused = one.call(CfgService.ID, session, request);
+        final MemorySegment refused = one.call(CfgService.ID, connection, request);
         assertEquals(CsError.NOT_SUPPORTED, error(refused));
         assertEquals(32, refused.byteSize());
     }
@@ -156,24 +156,24 @@ final class CfgServiceTest {
         final MemorySegment request = request(CfgMessages.KILL_NODE, 288, 2);
         Marshal.putU16(request, CfgMessages.KILL_REASON_LENGTH, 27);
         Marshal.putText(request, CfgMessages.KILL_REASON, 256, "Killed by corosync-cfgtool");
-        assertEquals(CsError.OK, error(one.call(CfgService.ID, session, request)));
+        assertEquals(CsError.OK, error(one.call(CfgService.ID, connection, request)));
         ring.run();
         assertEquals(List.of(), one.control());
         assertEquals(List.of("exit now 255"), two.control());
         assertEquals(Map.of(2, "killed by node 1: Killed by corosync-cfgtool"), one.expectedExits());
         Marshal.putInt(request, CfgMessages.ARGUMENT, 3);
-        assertEquals(CsError.NOT_EXIST, error(one.call(CfgService.ID, session, request)));
+        assertEquals(CsError.NOT_EXIST, error(one.call(CfgService.ID, connection, request)));
         ring.install(1);
         ring.run();
         Marshal.putInt(request, CfgMessages.ARGUMENT, 2);
-        assertEquals(CsError.NOT_EXIST, error(one.call(CfgService.ID, session, request)));
+        assertEquals(CsError.NOT_EXIST, error(one.call(CfgService.ID, connection, request)));
     }
 
     @Test
     void shouldShutDownImmediatelyWhenNoOtherClientTracks() {
-        call(session, CfgMessages.TRACK_START, 24, 0);
+        call(connection, CfgMessages.TRACK_START, 24, 0);
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
-        assertEquals(CsError.OK, error(session.response()));
+        assertEquals(CsError.OK, error(connection.response()));
         ring.run();
         assertEquals(List.of("shut down 0"), one.control());
         assertEquals(List.of(), two.control());
@@ -181,86 +181,86 @@ final class CfgServiceTest {
 
     @Test
     void shouldSkipVoteWhenShutdownIsImmediate() {
-        final TestSession a = tracker(1);
+        final TestConnection a = tracker(1);
         tryShutdown(CfgMessages.SHUTDOWN_IMMEDIATE);
-        assertEquals(CsError.OK, error(session.response()));
+        assertEquals(CsError.OK, error(connection.response()));
         assertTrue(events(a).isEmpty());
     }
 
     @Test
     void shouldRejectShutdownWhenTrackerVotesNo() {
-        final TestSession a = tracker(1);
-        final TestSession b = tracker(2);
+        final TestConnection a = tracker(1);
+        final TestConnection b = tracker(2);
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
-        assertTrue(session.responses().isEmpty());
+        assertTrue(connection.responses().isEmpty());
         assertEquals(List.of("OK 0"), events(a));
         assertEquals(List.of("OK 0"), events(b));
-        final TestSession other = one.connect(CfgService.ID, 3);
+        final TestConnection other = one.connect(CfgService.ID, 3);
         assertEquals(CsError.EXIST, error(call(other, CfgMessages.TRY_SHUTDOWN, 24, 0)));
         assertEquals(CsError.OK, reply(a, 1));
         assertEquals(CsError.OK, reply(a, 1));
-        assertTrue(session.responses().isEmpty());
+        assertTrue(connection.responses().isEmpty());
         assertEquals(CsError.OK, reply(b, 0));
-        assertEquals(CsError.BUSY, error(session.response()));
+        assertEquals(CsError.BUSY, error(connection.response()));
         assertEquals(CsError.ACCESS, reply(a, 1));
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
         reply(a, 1);
         reply(b, 1);
-        assertEquals(CsError.OK, error(session.response()));
+        assertEquals(CsError.OK, error(connection.response()));
     }
 
     @Test
     void shouldShutDownRegardlessWhenAllHaveVoted() {
-        final TestSession a = tracker(1);
+        final TestConnection a = tracker(1);
         tryShutdown(CfgMessages.SHUTDOWN_REGARDLESS);
         assertEquals(List.of("OK 1"), events(a));
         reply(a, 0);
-        assertEquals(CsError.OK, error(session.response()));
+        assertEquals(CsError.OK, error(connection.response()));
     }
 
     @Test
     void shouldCountLeavingTrackerAsYesAndIncludeNewTrackerInVote() {
-        final TestSession a = tracker(1);
+        final TestConnection a = tracker(1);
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
-        final TestSession late = tracker(2);
+        final TestConnection late = tracker(2);
         assertEquals(List.of("OK 0"), events(late));
         reply(a, 0);
         one.manager().dispatcher().disconnected(CfgService.ID, a);
-        assertTrue(session.responses().isEmpty());
+        assertTrue(connection.responses().isEmpty());
         call(late, CfgMessages.TRACK_STOP, 16, 0);
-        assertEquals(CsError.OK, error(session.response()));
+        assertEquals(CsError.OK, error(connection.response()));
     }
 
     @Test
     void shouldCancelVoteWhenRequesterDisconnects() {
-        final TestSession a = tracker(1);
+        final TestConnection a = tracker(1);
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
-        one.manager().dispatcher().disconnected(CfgService.ID, session);
+        one.manager().dispatcher().disconnected(CfgService.ID, connection);
         assertEquals(CsError.ACCESS, reply(a, 1));
         assertEquals(Long.MAX_VALUE, one.manager().timers().nextDeadlineNs());
     }
 
     @Test
     void shouldCountTimeoutAsNo() {
-        final TestSession a = tracker(1);
+        final TestConnection a = tracker(1);
         events(a);
         one.config().put("cfg.shutdown_timeout", ConfigValue.ofU32(200));
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
         events(a);
         one.doWork(199_000_000L);
-        assertTrue(session.responses().isEmpty());
+        assertTrue(connection.responses().isEmpty());
         one.doWork(200_000_000L);
-        assertEquals(CsError.BUSY, error(session.response()));
+        assertEquals(CsError.BUSY, error(connection.response()));
         assertEquals(List.of(), events(a));
         tryShutdown(CfgMessages.SHUTDOWN_REGARDLESS);
         one.doWork(400_000_000L);
-        assertEquals(CsError.OK, error(session.response()));
+        assertEquals(CsError.OK, error(connection.response()));
     }
 
     @Test
     void shouldReportVoteTimeoutOnlyToTrackersThatRequestedShutdown() {
-        final TestSession a = tracker(1);
-        final TestSession b = tracker(2);
+        final TestConnection a = tracker(1);
+        final TestConnection b = tracker(2);
         one.config().put("cfg.shutdown_timeout", ConfigValue.ofU32(200));
         one.request(CfgService.ID, a, request(CfgMessages.TRY_SHUTDOWN, 24, CfgMessages.SHUTDOWN_REQUEST));
         one.doWork(200_000_000L);
@@ -274,14 +274,14 @@ final class CfgServiceTest {
 
     @Test
     void shouldRespondWithTheLocalResultWhenAllMembersHaveReloaded() {
-        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        one.request(CfgService.ID, connection, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
         one.completeReload(new EngineControl.Reload(CsError.INVALID_PARAM, 0));
         ring.run();
-        assertTrue(session.responses().isEmpty());
+        assertTrue(connection.responses().isEmpty());
         two.completeReload(new EngineControl.Reload(CsError.OK, 0));
         ring.run();
-        final MemorySegment response = session.response();
+        final MemorySegment response = connection.response();
         assertEquals(CfgMessages.RELOAD_RESPONSE, ResponseHeader.id(response, 0));
         assertEquals(CsError.INVALID_PARAM, error(response));
         assertEquals(List.of("reload"), one.control());
@@ -290,21 +290,21 @@ final class CfgServiceTest {
 
     @Test
     void shouldWaitForAHungDiskOfAnotherMemberForOneTokenTimeout() {
-        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        one.request(CfgService.ID, connection, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
         one.completeReload(new EngineControl.Reload(CsError.OK, 0));
         ring.run();
         one.doWork(2_999_999_999L);
-        assertTrue(session.responses().isEmpty());
+        assertTrue(connection.responses().isEmpty());
         one.doWork(3_000_000_000L);
-        assertEquals(CsError.OK, error(session.response()));
+        assertEquals(CsError.OK, error(connection.response()));
     }
 
     @Test
     void shouldDeliverLaterMessagesAfterEachEarlierReload() {
-        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
-        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
-        call(session, CfgMessages.KILL_NODE, 288, 2);
+        one.request(CfgService.ID, connection, request(CfgMessages.RELOAD, 16, 0));
+        one.request(CfgService.ID, connection, request(CfgMessages.RELOAD, 16, 0));
+        call(connection, CfgMessages.KILL_NODE, 288, 2);
         ring.run();
         assertEquals(List.of("reload"), two.control());
         two.completeReload(new EngineControl.Reload(CsError.OK, 0));
@@ -315,9 +315,9 @@ final class CfgServiceTest {
 
     @Test
     void shouldDelayMessagesOnlyOnceWhileTheDiskHangs() {
-        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
-        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
-        call(session, CfgMessages.KILL_NODE, 288, 2);
+        one.request(CfgService.ID, connection, request(CfgMessages.RELOAD, 16, 0));
+        one.request(CfgService.ID, connection, request(CfgMessages.RELOAD, 16, 0));
+        call(connection, CfgMessages.KILL_NODE, 288, 2);
         ring.run();
         two.doWork(3_000_000_000L);
         assertEquals(List.of("reload", "reload", "exit now 255"), two.control());
@@ -325,8 +325,8 @@ final class CfgServiceTest {
 
     @Test
     void shouldSwitchCryptoInTwoPhasesWhenReloadChangesIt() {
-        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
-        one.manager().dispatcher().disconnected(CfgService.ID, session);
+        one.request(CfgService.ID, connection, request(CfgMessages.RELOAD, 16, 0));
+        one.manager().dispatcher().disconnected(CfgService.ID, connection);
         ring.run();
         // Node 2 has a slow disk: node 1's report arrives before node 2 has loaded its own files.
         one.completeReload(new EngineControl.Reload(CsError.OK, KEY));
@@ -334,7 +334,7 @@ final class CfgServiceTest {
         assertEquals(List.of("reload"), one.control());
         two.completeReload(new EngineControl.Reload(CsError.OK, KEY));
         ring.run();
-        assertTrue(session.responses().isEmpty());
+        assertTrue(connection.responses().isEmpty());
         assertEquals(List.of("reload", "crypto ACTIVATE", "crypto CLEAN_UP"), one.control());
         assertEquals(List.of("reload", "crypto ACTIVATE", "crypto CLEAN_UP"), two.control());
     }
@@ -342,7 +342,7 @@ final class CfgServiceTest {
     /** Each node has generated its own key. Using them would split the ring. */
     @Test
     void shouldKeepOldCryptoSettingsUntilAllMembersHaveLoadedTheSameNewOnes() {
-        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        one.request(CfgService.ID, connection, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
         one.completeReload(new EngineControl.Reload(CsError.OK, KEY));
         two.completeReload(new EngineControl.Reload(CsError.OK, OTHER_KEY));
@@ -350,7 +350,7 @@ final class CfgServiceTest {
         assertEquals(List.of("reload"), one.control());
         assertEquals(List.of("reload"), two.control());
 
-        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        one.request(CfgService.ID, connection, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
         one.completeReload(new EngineControl.Reload(CsError.OK, 0));
         two.completeReload(new EngineControl.Reload(CsError.OK, KEY));
@@ -363,7 +363,7 @@ final class CfgServiceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldCountTheReportOfAReturningMemberOnlyIfItRepeatsIt(final boolean hasRestarted) {
-        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        one.request(CfgService.ID, connection, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
         two.completeReload(new EngineControl.Reload(CsError.OK, KEY));
         ring.run();
@@ -489,20 +489,20 @@ final class CfgServiceTest {
         one.config().put("runtime.members.new.status", ConfigValue.ofString("joined"));
         one.config().put("runtime.members.3.status", ConfigValue.ofString("joined"));
         one.config().put("runtime.members.2.status", ConfigValue.ofString("left"));
-        one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
+        one.request(CfgService.ID, connection, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
         one.completeReload(new EngineControl.Reload(CsError.OK, KEY));
         two.completeReload(new EngineControl.Reload(CsError.OK, KEY));
         ring.run();
         assertEquals(List.of("reload", "crypto ACTIVATE", "crypto CLEAN_UP"), one.control());
-        session.responses().clear();
-        assertEquals(CsError.NOT_EXIST, error(call(session, CfgMessages.KILL_NODE, 288, 3)));
-        assertEquals(CsError.OK, error(call(session, CfgMessages.KILL_NODE, 288, 2)));
+        connection.responses().clear();
+        assertEquals(CsError.NOT_EXIST, error(call(connection, CfgMessages.KILL_NODE, 288, 3)));
+        assertEquals(CsError.OK, error(call(connection, CfgMessages.KILL_NODE, 288, 2)));
     }
 
     @Test
     void shouldReopenLogs() {
-        assertEquals(CsError.OK, error(call(session, CfgMessages.REOPEN_LOG_FILES, 16, 0)));
+        assertEquals(CsError.OK, error(call(connection, CfgMessages.REOPEN_LOG_FILES, 16, 0)));
         assertEquals(List.of("reopen logs"), one.control());
     }
 }

@@ -17,9 +17,9 @@ import java.util.Random;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.service.TestConnection;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
-import org.gatun.engine.service.TestSession;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
@@ -38,13 +38,13 @@ final class CmapServiceTest {
     private final TestRing ring = new TestRing();
     private final StatisticsMap statistics = new StatisticsMap();
     private final TestNode node = new TestNode(ring, 1, new CmapService(statistics));
-    private TestSession session;
+    private TestConnection client;
 
     @BeforeEach
     void connect() {
         ring.install(1);
         ring.run();
-        session = node.connect(CmapService.ID, 100);
+        client = node.connect(CmapService.ID, 100);
     }
 
     private static MemorySegment request(final int id, final int length, final String key) {
@@ -57,7 +57,7 @@ final class CmapServiceTest {
     }
 
     private MemorySegment call(final MemorySegment request) {
-        return node.call(CmapService.ID, session, request);
+        return node.call(CmapService.ID, client, request);
     }
 
     private static CsError error(final MemorySegment response) {
@@ -146,7 +146,7 @@ final class CmapServiceTest {
 
     private List<String> events() {
         final List<String> texts = new ArrayList<>();
-        for (final MemorySegment event : session.takeEvents()) {
+        for (final MemorySegment event : client.takeEvents()) {
             assertEquals(CmapMessages.TRACK_EVENT, ResponseHeader.id(event, 0));
             final int newLength = (int) Marshal.getLong(event, CmapMessages.EVENT_NEW_LENGTH);
             final int oldLength = (int) Marshal.getLong(event, CmapMessages.EVENT_OLD_LENGTH);
@@ -264,9 +264,9 @@ final class CmapServiceTest {
         final long handle =
                 Marshal.getLong(track("test.", ALL | ConfigMap.TRACK_PREFIX, 77), CmapMessages.RESPONSE_HANDLE);
         track("test.b", ConfigMap.TRACK_MODIFY, 78);
-        session.order().clear();
+        client.order().clear();
         set("test.b", ConfigValue.ofU8(1));
-        assertEquals(List.of("event 9", "response"), session.order());
+        assertEquals(List.of("event 9", "response"), client.order());
         set("test.b", ConfigValue.ofU8(1));
         set("test.b", ConfigValue.ofString("x"));
         delete("test.b");
@@ -295,7 +295,7 @@ final class CmapServiceTest {
     @Test
     void shouldStopEventsWhenClientDisconnects() {
         track("test.", ALL | ConfigMap.TRACK_PREFIX, 77);
-        node.manager().dispatcher().disconnected(CmapService.ID, session);
+        node.manager().dispatcher().disconnected(CmapService.ID, client);
         node.config().put("test.x", ConfigValue.ofU8(1));
         assertEquals(List.of(), events());
     }
@@ -308,8 +308,8 @@ final class CmapServiceTest {
             tracks++;
         }
         assertEquals(8192 + 4, tracks);
-        node.manager().dispatcher().disconnected(CmapService.ID, session);
-        session = node.connect(CmapService.ID, 101);
+        node.manager().dispatcher().disconnected(CmapService.ID, client);
+        client = node.connect(CmapService.ID, 101);
         int cycles = 0;
         int again = 0;
         while (again < tracks && cycles < 10_000) {
@@ -328,7 +328,7 @@ final class CmapServiceTest {
         while (error(track("test.", ALL, 0)) == CsError.OK) {
             events();
         }
-        session = node.connect(CmapService.ID, 101);
+        client = node.connect(CmapService.ID, 101);
         assertEquals(CsError.OK, set("test.a", ConfigValue.ofU8(1)));
         for (int i = 0; i < 10; i++) {
             assertEquals(1, iterate("test.").size());

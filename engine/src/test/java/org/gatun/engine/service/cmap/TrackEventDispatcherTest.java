@@ -10,7 +10,7 @@ import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.ServiceTimers;
-import org.gatun.engine.service.TestSession;
+import org.gatun.engine.service.TestConnection;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.Marshal;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class TrackEventDispatcherTest {
 
     private final ServiceTimers timers = new ServiceTimers(System::nanoTime);
     private final TrackEventDispatcher events = new TrackEventDispatcher(timers);
-    private final TestSession session = new TestSession(1);
+    private final TestConnection client = new TestConnection(1);
     private final List<TrackEventDispatcher.Recipient> recipients = new ArrayList<>();
 
     private void change(final ConfigValue before, final ConfigValue after) {
@@ -29,7 +29,7 @@ class TrackEventDispatcherTest {
 
     private List<Long> notified() {
         final List<Long> instances = new ArrayList<>();
-        for (final MemorySegment event : session.takeEvents()) {
+        for (final MemorySegment event : client.takeEvents()) {
             instances.add(Marshal.getLong(event, CmapMessages.EVENT_INSTANCE));
         }
         return instances;
@@ -38,7 +38,7 @@ class TrackEventDispatcherTest {
     @Test
     void shouldSendThousandsOfEventsInOrderOverSeveralCycles() {
         for (long i = 0; i < TRACKS; i++) {
-            recipients.add(new TrackEventDispatcher.Recipient(session, i));
+            recipients.add(new TrackEventDispatcher.Recipient(client, i));
         }
         final ConfigValue first = ConfigValue.ofString("a".repeat(16_000));
         final ConfigValue second = ConfigValue.ofString("b".repeat(16_000));
@@ -65,16 +65,16 @@ class TrackEventDispatcherTest {
 
     /** Changes made by the engine itself cannot be rejected, so eviction is the only bound on the backlog. */
     @Test
-    void shouldEvictSessionWithLargestBacklog() {
-        final TestSession other = new TestSession(2);
+    void shouldEvictClientWithLargestBacklog() {
+        final TestConnection other = new TestConnection(2);
         recipients.add(new TrackEventDispatcher.Recipient(other, 1));
         for (long i = 0; i < TRACKS; i++) {
-            recipients.add(new TrackEventDispatcher.Recipient(session, i));
+            recipients.add(new TrackEventDispatcher.Recipient(client, i));
         }
-        for (int i = 0; i < 1000 && !session.isClosed(); i++) {
+        for (int i = 0; i < 1000 && !client.isClosed(); i++) {
             change(ConfigValue.ofU8(i & 1), ConfigValue.ofU8(i + 1 & 1));
         }
-        assertTrue(session.isClosed());
+        assertTrue(client.isClosed());
         assertFalse(other.isClosed());
         final TrackEventDispatcher.Recipient last = recipients.getLast();
         for (int i = 0; i < 100_000; i++) {
@@ -87,22 +87,22 @@ class TrackEventDispatcherTest {
     /** Each eviction pass scans the whole backlog, so it must free a large part of it. */
     @Test
     void shouldHalveBacklogInOneEvictionPass() {
-        final List<TestSession> sessions = new ArrayList<>();
+        final List<TestConnection> clients = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            sessions.add(new TestSession(i));
-            recipients.add(new TrackEventDispatcher.Recipient(sessions.getLast(), i));
+            clients.add(new TestConnection(i));
+            recipients.add(new TrackEventDispatcher.Recipient(clients.getLast(), i));
         }
-        for (int i = 0; i < 1000 && sessions.stream().noneMatch(TestSession::isClosed); i++) {
+        for (int i = 0; i < 1000 && clients.stream().noneMatch(TestConnection::isClosed); i++) {
             change(ConfigValue.ofU8(i & 1), ConfigValue.ofU8(i + 1 & 1));
         }
-        final long closed = sessions.stream().filter(TestSession::isClosed).count();
+        final long closed = clients.stream().filter(TestConnection::isClosed).count();
         assertTrue(closed >= 50 && closed < 60, "closed=" + closed);
     }
 
     @Test
     void shouldRejectChangesWhenPendingValuesExceedByteLimit() {
         for (long i = 0; i < TRACKS; i++) {
-            recipients.add(new TrackEventDispatcher.Recipient(session, i));
+            recipients.add(new TrackEventDispatcher.Recipient(client, i));
         }
         int changes = 0;
         while (!events.isFull()) {

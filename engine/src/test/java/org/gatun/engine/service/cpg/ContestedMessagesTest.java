@@ -8,9 +8,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.service.TestConnection;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
-import org.gatun.engine.service.TestSession;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
@@ -28,10 +28,10 @@ final class ContestedMessagesTest {
     private final TestNode node = new TestNode(ring, 1, new CpgService(), service);
     private final CpgClient writer;
     private final CpgClient withoutQuorum;
-    private final TestSession quorum;
-    private final TestSession bystander;
+    private final TestConnection quorum;
+    private final TestConnection bystander;
     private final CpgClient poller;
-    private final TestSession polled;
+    private final TestConnection polled;
     private final CpgClient bulk;
     private final CpgClient library;
     private long nowMs;
@@ -66,25 +66,25 @@ final class ContestedMessagesTest {
         service.onQuorumState(/* nowQuorate= */ true, new int[] {1});
     }
 
-    private MemorySegment call(final TestSession session, final int id, final int argument) {
+    private MemorySegment call(final TestConnection client, final int id, final int argument) {
         final MemorySegment request = Arena.ofAuto().allocate(QuorumMessages.ARGUMENT_REQUEST_LENGTH, Long.BYTES);
         RequestHeader.put(request, 0, id, QuorumMessages.ARGUMENT_REQUEST_LENGTH);
         Marshal.putInt(request, QuorumMessages.ARGUMENT, argument);
-        return node.call(QuorumService.ID, session, request);
+        return node.call(QuorumService.ID, client, request);
     }
 
-    private TestSession track(final int pid) {
-        final TestSession session = node.connect(QuorumService.ID, pid);
-        call(session, QuorumMessages.TRACK_START, QuorumMessages.TRACK_CHANGES_ONLY);
-        return session;
+    private TestConnection track(final int pid) {
+        final TestConnection client = node.connect(QuorumService.ID, pid);
+        call(client, QuorumMessages.TRACK_START, QuorumMessages.TRACK_CHANGES_ONLY);
+        return client;
     }
 
-    private int query(final TestSession session) {
-        return Marshal.getInt(call(session, QuorumMessages.GET_QUORATE, 0), QuorumMessages.RESULT);
+    private int query(final TestConnection client) {
+        return Marshal.getInt(call(client, QuorumMessages.GET_QUORATE, 0), QuorumMessages.RESULT);
     }
 
-    private static List<Integer> reports(final TestSession session) {
-        return session.takeEvents().stream()
+    private static List<Integer> reports(final TestConnection client) {
+        return client.takeEvents().stream()
                 .map(event -> Marshal.getInt(event, QuorumMessages.NOTIFICATION_QUORATE))
                 .toList();
     }
@@ -118,7 +118,7 @@ final class ContestedMessagesTest {
     void shouldMarkTheLossInTheStreamOfAClientWithAnIncarnation() {
         assertEquals(
                 List.of(CpgMessages.QUORUM_LOST_EVENT, CpgMessages.DELIVER_EVENT),
-                library.session().takeEvents().stream()
+                library.connection().takeEvents().stream()
                         .map(event -> ResponseHeader.id(event, 0))
                         .toList());
     }
@@ -127,7 +127,7 @@ final class ContestedMessagesTest {
     @Test
     void shouldNotMakeAQuorumEventWaitForAView() {
         final CpgClient member = new CpgClient(node, 106);
-        final TestSession tracker = track(106);
+        final TestConnection tracker = track(106);
         member.join("g");
         service.onQuorumState(/* nowQuorate= */ false, new int[] {1});
         assertEquals(List.of(0), reports(tracker));
@@ -145,7 +145,7 @@ final class ContestedMessagesTest {
     @Test
     void shouldNotCarryMessagesIntoAQuorateRingIfTheNodeHadNoQuorum() {
         final CpgClient member = new CpgClient(node, 106);
-        final TestSession tracker = track(106);
+        final TestConnection tracker = track(106);
         member.join("g");
         ring.run();
         member.events();
@@ -171,10 +171,11 @@ final class ContestedMessagesTest {
     @Test
     void shouldDisconnectAProcessThatIgnoresTheLossOfQuorumForTokenAndConsensus() {
         run(TIMEOUT_MS - 100);
-        assertFalse(writer.session().isClosed());
+        assertFalse(writer.connection().isClosed());
         run(100);
-        assertTrue(writer.session().isClosed() && quorum.isClosed());
-        assertFalse(withoutQuorum.session().isClosed() || library.session().isClosed() || bystander.isClosed());
+        assertTrue(writer.connection().isClosed() && quorum.isClosed());
+        assertFalse(
+                withoutQuorum.connection().isClosed() || library.connection().isClosed() || bystander.isClosed());
     }
 
     @Test
@@ -182,9 +183,9 @@ final class ContestedMessagesTest {
         assertEquals(List.of(0), reports(quorum));
         run(10);
         run(TIMEOUT_MS - 100);
-        assertFalse(writer.session().isClosed());
+        assertFalse(writer.connection().isClosed());
         run(100);
-        assertTrue(writer.session().isClosed() && quorum.isClosed());
+        assertTrue(writer.connection().isClosed() && quorum.isClosed());
     }
 
     @Test
@@ -193,7 +194,7 @@ final class ContestedMessagesTest {
         assertEquals(List.of(0), reports(quorum));
         run(10);
         assertEquals(List.of(1), reports(quorum));
-        assertFalse(writer.session().hasUnreadEvents());
+        assertFalse(writer.connection().hasUnreadEvents());
     }
 
     @Test
@@ -212,11 +213,11 @@ final class ContestedMessagesTest {
     @Test
     void shouldStopWaitingOnlyForTheLargestBacklogWhenSixteenMebibytesWait() {
         for (int i = 0; i < 32; i++) {
-            assertFalse(bulk.session().hasUnreadEvents());
+            assertFalse(bulk.connection().hasUnreadEvents());
             bulk.multicast("x".repeat(1 << 19));
             ring.run();
         }
-        assertEquals(32, bulk.session().takeEvents().size());
-        assertFalse(writer.session().isClosed() || writer.session().hasUnreadEvents());
+        assertEquals(32, bulk.connection().takeEvents().size());
+        assertFalse(writer.connection().isClosed() || writer.connection().hasUnreadEvents());
     }
 }

@@ -8,11 +8,11 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.DaemonJvmExtension;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.service.FakeSessionRegistry;
+import org.gatun.engine.service.FakeClientRegistry;
 import org.gatun.engine.service.ServiceManager;
+import org.gatun.engine.service.TestConnection;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
-import org.gatun.engine.service.TestSession;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
@@ -141,15 +141,15 @@ final class CpgAllocationTest {
     @Test
     void shouldAllocateNothingPerDatagram() {
         final LoopbackRing loop = startRing();
-        final TestSession session = join(loop, "group");
+        final TestConnection client = join(loop, "group");
         final MemorySegment enable = CpgClient.enableRequest();
-        loop.manager.dispatcher().request(CpgService.ID, session, enable, 0, CpgMessages.ENABLE_LENGTH);
-        session.discardEvents();
+        loop.manager.dispatcher().request(CpgService.ID, client, enable, 0, CpgMessages.ENABLE_LENGTH);
+        client.discardEvents();
         final MemorySegment datagram = Arena.ofAuto().allocate(CpgMessages.DATAGRAM_DATA + 4);
         datagram.copyFrom(CpgClient.datagramRequest(1, "vote", 4));
-        send(loop, session, datagram);
-        AllocationAssertions.assertNone(() -> send(loop, session, datagram));
-        assertTrue(session.discarded() > MESSAGES);
+        send(loop, client, datagram);
+        AllocationAssertions.assertNone(() -> send(loop, client, datagram));
+        assertTrue(client.discarded() > MESSAGES);
     }
 
     /** Returns one of many names that have the same {@code ByteBuffer} hash code. */
@@ -166,7 +166,7 @@ final class CpgAllocationTest {
         final TestNode environment = new TestNode(new TestRing(), 1);
         loop.manager = new ServiceManager(
                 loop,
-                new FakeSessionRegistry(),
+                new FakeClientRegistry(),
                 new ConfigMap(),
                 environment,
                 environment,
@@ -181,32 +181,32 @@ final class CpgAllocationTest {
         return loop;
     }
 
-    private static TestSession join(final LoopbackRing loop, final String group) {
-        final TestSession session = new TestSession(10);
-        loop.manager.dispatcher().connected(CpgService.ID, session);
+    private static TestConnection join(final LoopbackRing loop, final String group) {
+        final TestConnection client = new TestConnection(10);
+        loop.manager.dispatcher().connected(CpgService.ID, client);
         final MemorySegment request = Arena.ofAuto().allocate(CpgMessages.JOIN_LENGTH);
         CpgMessages.putJoin(request, 0, CpgClient.bytes(group), 10, 0);
-        loop.manager.dispatcher().request(CpgService.ID, session, request, 0, CpgMessages.JOIN_LENGTH);
+        loop.manager.dispatcher().request(CpgService.ID, client, request, 0, CpgMessages.JOIN_LENGTH);
         drain(loop);
-        return session;
+        return client;
     }
 
     private static void assertSendsWithoutAllocation(final LoopbackRing loop, final String group) {
-        final TestSession session = join(loop, group);
-        session.discardEvents();
+        final TestConnection client = join(loop, group);
+        client.discardEvents();
         final MemorySegment multicast = Arena.ofAuto().allocate(CpgMessages.MULTICAST_DATA + 64);
         CpgMessages.putMulticastHead(multicast, 0, 64);
-        send(loop, session, multicast);
+        send(loop, client, multicast);
 
-        final long discardedBefore = session.discarded();
-        AllocationAssertions.assertNone(() -> send(loop, session, multicast));
-        assertEquals(0, (session.discarded() - discardedBefore) % ((CpgMessages.DELIVER_DATA + 64L) * MESSAGES));
-        assertTrue(session.discarded() > discardedBefore);
+        final long discardedBefore = client.discarded();
+        AllocationAssertions.assertNone(() -> send(loop, client, multicast));
+        assertEquals(0, (client.discarded() - discardedBefore) % ((CpgMessages.DELIVER_DATA + 64L) * MESSAGES));
+        assertTrue(client.discarded() > discardedBefore);
     }
 
-    private static void send(final LoopbackRing loop, final TestSession session, final MemorySegment multicast) {
+    private static void send(final LoopbackRing loop, final TestConnection client, final MemorySegment multicast) {
         for (int i = 0; i < MESSAGES; i++) {
-            loop.manager.dispatcher().request(CpgService.ID, session, multicast, 0, CpgMessages.MULTICAST_DATA + 64);
+            loop.manager.dispatcher().request(CpgService.ID, client, multicast, 0, CpgMessages.MULTICAST_DATA + 64);
             loop.deliver();
         }
     }

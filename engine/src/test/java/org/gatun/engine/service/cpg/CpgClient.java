@@ -5,8 +5,8 @@ import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.engine.service.TestConnection;
 import org.gatun.engine.service.TestNode;
-import org.gatun.engine.service.TestSession;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.MailboxMessages;
@@ -19,7 +19,7 @@ import org.gatun.natives.linux.ProcessSyscalls;
 final class CpgClient {
     private final TestNode node;
     private final int pid;
-    private final TestSession session;
+    private final TestConnection connection;
     private boolean hasIncarnation;
     private boolean isServer = true;
 
@@ -27,12 +27,12 @@ final class CpgClient {
         this.node = node;
         this.pid = pid;
         // The engine opens a zero-copy buffer as the client's user, and only root can act as another user.
-        this.session =
-                node.connect(CpgService.ID, new TestSession(pid, ProcessSyscalls.geteuid(), ProcessSyscalls.getegid()));
+        this.connection = node.connect(
+                CpgService.ID, new TestConnection(pid, ProcessSyscalls.geteuid(), ProcessSyscalls.getegid()));
     }
 
-    TestSession session() {
-        return session;
+    TestConnection connection() {
+        return connection;
     }
 
     CsError join(final String group) {
@@ -86,7 +86,7 @@ final class CpgClient {
         Marshal.putLong(request, MailboxMessages.SEND_INCARNATION, incarnation);
         Marshal.putInt(request, MailboxMessages.SEND_NODE_ID, nodeId);
         request.asSlice(MailboxMessages.SEND_DATA).copyFrom(MemorySegment.ofArray(bytes(text)));
-        node.request(CpgService.ID, session, request);
+        node.request(CpgService.ID, connection, request);
     }
 
     CsError leave(final String group) {
@@ -100,7 +100,7 @@ final class CpgClient {
         final MemorySegment request = allocate(CpgMessages.MULTICAST_DATA + data.length);
         CpgMessages.putMulticastHead(request, 0, data.length);
         MemorySegment.copy(data, 0, request, ValueLayout.JAVA_BYTE, CpgMessages.MULTICAST_DATA, data.length);
-        node.request(CpgService.ID, session, request);
+        node.request(CpgService.ID, connection, request);
     }
 
     CsError partial(final String text, final int wholeLength, final int type) {
@@ -130,7 +130,7 @@ final class CpgClient {
     }
 
     void datagram(final int target, final String text, final int declaredLength) {
-        node.request(CpgService.ID, session, datagramRequest(target, text, declaredLength));
+        node.request(CpgService.ID, connection, datagramRequest(target, text, declaredLength));
     }
 
     static MemorySegment datagramRequest(final int target, final String text, final int declaredLength) {
@@ -150,7 +150,7 @@ final class CpgClient {
     }
 
     void disconnect() {
-        node.manager().dispatcher().disconnected(CpgService.ID, session);
+        node.manager().dispatcher().disconnected(CpgService.ID, connection);
     }
 
     List<String> iterate(final int type, final String group) {
@@ -182,13 +182,13 @@ final class CpgClient {
     }
 
     MemorySegment call(final MemorySegment request) {
-        return node.call(CpgService.ID, session, request);
+        return node.call(CpgService.ID, connection, request);
     }
 
     /** Returns the events received since the last call. */
     List<String> events() {
         final List<String> texts = new ArrayList<>();
-        for (final MemorySegment event : session.takeEvents()) {
+        for (final MemorySegment event : connection.takeEvents()) {
             texts.add(text(event));
         }
         return texts;

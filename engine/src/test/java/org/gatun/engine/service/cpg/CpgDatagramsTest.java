@@ -54,7 +54,7 @@ final class CpgDatagramsTest {
         sender.datagram(2, "x".repeat(CpgMessages.DATAGRAM_MAX + 1), CpgMessages.DATAGRAM_MAX + 1);
         new CpgClient(one, 101).enableDatagrams().datagram(2, "not joined", 10);
         assertEquals(List.of(), receiver.events());
-        assertEquals(List.of(), sender.session().responses());
+        assertEquals(List.of(), sender.connection().responses());
     }
 
     @Test
@@ -76,9 +76,9 @@ final class CpgDatagramsTest {
 
     @Test
     void shouldDropDatagramsButKeepTheMarkerInOrderWhileEventsWait() {
-        receiver.session().setQueueing(true);
+        receiver.connection().setQueueing(true);
         sender.datagram(2, "backlogged", 10);
-        receiver.session().setQueueing(false);
+        receiver.connection().setQueueing(false);
         secondService.deferEvents();
         sender.multicast("a");
         ring.run();

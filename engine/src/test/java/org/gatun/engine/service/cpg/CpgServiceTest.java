@@ -20,9 +20,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.gatun.engine.service.GroupRate;
+import org.gatun.engine.service.TestConnection;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
-import org.gatun.engine.service.TestSession;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
@@ -109,7 +109,7 @@ final class CpgServiceTest {
     @Test
     void shouldMatchCapturedBytesWhenPythonClientJoins() {
         formRing();
-        final TestSession session = one.connect(CpgService.ID, 22882);
+        final TestConnection connection = one.connect(CpgService.ID, 22882);
         final byte[] join = new byte[168];
         System.arraycopy(
                 hex("00 00 00 00 00 00 00 00 a8 00 00 00 00 00 00 00 05 00 00 00 00 00 00 00 70 79 67 72 70"),
@@ -120,11 +120,11 @@ final class CpgServiceTest {
         System.arraycopy(hex("62 59 00 00 00 00 00 00 01 00 00 00 00 00 00 00"), 0, join, 0x98, 16);
         assertArrayEquals(
                 hex("00 00 00 00 00 00 00 00 18 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00"),
-                one.call(CpgService.ID, session, MemorySegment.ofArray(join)).toArray(ValueLayout.JAVA_BYTE));
-        assertTrue(session.takeEvents().isEmpty());
+                one.call(CpgService.ID, connection, MemorySegment.ofArray(join)).toArray(ValueLayout.JAVA_BYTE));
+        assertTrue(connection.takeEvents().isEmpty());
         ring.run();
 
-        final List<MemorySegment> events = session.takeEvents();
+        final List<MemorySegment> events = connection.takeEvents();
         assertEquals(2, events.size());
         final byte[] configuration = new byte[232];
         System.arraycopy(
@@ -151,12 +151,12 @@ final class CpgServiceTest {
 
         one.request(
                 CpgService.ID,
-                session,
+                connection,
                 MemorySegment.ofArray(hex("02 00 00 00 00 00 00 00 2d 00 00 00 00 00 00 00"
                         + "00 00 00 00 00 00 00 00 02 00 00 00 00 00 00 00 05 00 00 00 00 00 00 00 61 62 63 64 65")));
-        assertTrue(session.responses().isEmpty());
+        assertTrue(connection.responses().isEmpty());
         ring.run();
-        final byte[] deliver = session.takeEvents().getFirst().toArray(ValueLayout.JAVA_BYTE);
+        final byte[] deliver = connection.takeEvents().getFirst().toArray(ValueLayout.JAVA_BYTE);
         assertEquals(189, deliver.length);
         assertArrayEquals(hex("05 00 00 00 00 00 00 00 bd 00 00 00 00 00 00 00"), Arrays.copyOf(deliver, 16));
         assertArrayEquals(
@@ -167,7 +167,7 @@ final class CpgServiceTest {
                 hex("0c 00 00 00 00 00 00 00 18 00 00 00 00 00 00 00 01 00 00 00 00 00 00 00"),
                 one.call(
                                 CpgService.ID,
-                                session,
+                                connection,
                                 MemorySegment.ofArray(hex("08 00 00 00 00 00 00 00 10 00 00 00 00 00 00 00")))
                         .toArray(ValueLayout.JAVA_BYTE));
     }

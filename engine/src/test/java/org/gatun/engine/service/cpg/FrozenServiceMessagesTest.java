@@ -16,9 +16,9 @@ import org.gatun.engine.FrozenFrames;
 import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.config.model.ConfigSummary.Finding;
 import org.gatun.engine.service.EngineControl;
+import org.gatun.engine.service.TestConnection;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
-import org.gatun.engine.service.TestSession;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.service.cmap.CmapService;
 import org.gatun.engine.service.stats.StatisticsMap;
@@ -75,15 +75,15 @@ final class FrozenServiceMessagesTest {
     private void reload() {
         one.control().clear();
         two.control().clear();
-        final TestSession session = one.connect(CfgService.ID, 100);
+        final TestConnection client = one.connect(CfgService.ID, 100);
         final MemorySegment request = CpgClient.allocate(RequestHeader.LENGTH);
         RequestHeader.put(request, 0, CfgMessages.RELOAD, RequestHeader.LENGTH);
-        one.request(CfgService.ID, session, request);
+        one.request(CfgService.ID, client, request);
         ring.run();
         one.completeReload(new EngineControl.Reload(CsError.OK, CRYPTO_SETTINGS));
         two.completeReload(new EngineControl.Reload(CsError.OK, CRYPTO_SETTINGS));
         ring.run();
-        assertEquals(CsError.OK, CpgClient.error(session.response()));
+        assertEquals(CsError.OK, CpgClient.error(client.response()));
         assertEquals(List.of("reload", "crypto ACTIVATE", "crypto CLEAN_UP"), two.control());
         keep("reload");
     }
@@ -117,12 +117,12 @@ final class FrozenServiceMessagesTest {
     private void useMailbox() {
         final CpgClient sender = new CpgClient(one, 101);
         final CpgClient receiver = new CpgClient(two, 201);
-        sender.session().moveIntoEngine();
+        sender.connection().moveIntoEngine();
         final long to = receiver.joinAsMailbox("m");
         final long from = sender.joinAsMailbox("m");
         ring.run();
         sender.sendToMailbox(2, to, "call");
-        sender.session().exit();
+        sender.connection().exit();
         sender.disconnect();
         one.doWork(0);
         ring.run();

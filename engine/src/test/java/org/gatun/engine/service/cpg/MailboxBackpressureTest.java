@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.gatun.engine.service.ServiceTimers;
-import org.gatun.engine.service.TestSession;
+import org.gatun.engine.service.TestConnection;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,19 +18,19 @@ final class MailboxBackpressureTest {
 
     private long nowNs;
     private final ServiceTimers timers = new ServiceTimers(() -> nowNs);
-    private final QueueingSession sender = new QueueingSession();
-    private final QueueingSession addressee = new QueueingSession();
+    private final QueueingClient sender = new QueueingClient();
+    private final QueueingClient addressee = new QueueingClient();
 
     private final MailboxBackpressure backpressure = new MailboxBackpressure(timers);
     private final CpgConnection server = new CpgConnection(addressee, 2, null);
 
-    private static final class QueueingSession extends TestSession {
+    private static final class QueueingClient extends TestConnection {
         int queued;
         long dispatched;
         boolean isSuspended;
         double backlogShare;
 
-        QueueingSession() {
+        QueueingClient() {
             super(1);
         }
 
@@ -106,7 +106,7 @@ final class MailboxBackpressureTest {
     @ParameterizedTest
     @CsvSource({"0.05, false", "0.07, true"})
     void shouldMakeEachSenderWaitBehindALongBacklog(final double backlogShare, final boolean waits) {
-        final QueueingSession other = new QueueingSession();
+        final QueueingClient other = new QueueingClient();
         addressee.backlogShare = backlogShare;
         backpressure.onDelivered(new CpgConnection(other, 3, null), server, 100);
         assertEquals(waits, other.isSuspended);

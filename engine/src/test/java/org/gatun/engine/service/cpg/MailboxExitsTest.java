@@ -55,7 +55,7 @@ final class MailboxExitsTest {
         client.disconnect();
         assertEquals(List.of(), exitsWithin(20));
 
-        client.session().exit();
+        client.connection().exit();
 
         assertEquals(List.of("exit " + incarnation), exitsWithin(20));
     }
@@ -75,7 +75,7 @@ final class MailboxExitsTest {
         final CpgClient impostor = new CpgClient(two, MailboxMessages.pid(victim));
         assertEquals(CsError.INVALID_PARAM, impostor.joinAs("g", victim));
 
-        impostor.session().exit();
+        impostor.connection().exit();
         impostor.disconnect();
 
         assertEquals(List.of(), exitsWithin(20));
@@ -83,7 +83,7 @@ final class MailboxExitsTest {
 
     @Test
     void shouldApplyExitNoticeOnlyToMailboxesInThatProcess() {
-        client.session().moveIntoEngine();
+        client.connection().moveIntoEngine();
         final long inside = client.joinAsMailbox("g");
         new CpgClient(two, 201).joinAsMailbox("g");
         ring.run();

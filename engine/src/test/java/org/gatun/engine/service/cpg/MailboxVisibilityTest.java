@@ -70,7 +70,7 @@ final class MailboxVisibilityTest {
         leaves.sendToMailbox(2, exits.joinAsMailbox("g"), "call");
         ring.run();
         assertEquals(CsError.OK, leaves.leave("g"));
-        exits.session().exit();
+        exits.connection().exit();
         exits.disconnect();
         two.doWork(0);
         ring.run();
@@ -115,7 +115,7 @@ final class MailboxVisibilityTest {
             other.joinAsClientMailbox("g");
             ring.run();
             assertEquals(2, other.events().size());
-            other.session().exit();
+            other.connection().exit();
             other.disconnect();
             two.doWork(0);
             ring.run();

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.service.TestConnection;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
-import org.gatun.engine.service.TestSession;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.QuorumMessages;
@@ -52,26 +52,25 @@ final class QuorumServiceTest {
         return message;
     }
 
-    private static TestSession connect(final TestNode node, final int model) {
-        final TestSession session = node.connect(QuorumService.ID, 100);
+    private static TestConnection connect(final TestNode node, final int model) {
+        final TestConnection client = node.connect(QuorumService.ID, 100);
         if (model == V1) {
             assertEquals(
-                    CsError.OK,
-                    error(node.call(QuorumService.ID, session, request(QuorumMessages.MODEL_GET_TYPE, V1))));
+                    CsError.OK, error(node.call(QuorumService.ID, client, request(QuorumMessages.MODEL_GET_TYPE, V1))));
         }
-        return session;
+        return client;
     }
 
-    private static CsError track(final TestNode node, final TestSession session, final int flags) {
-        return error(node.call(QuorumService.ID, session, request(QuorumMessages.TRACK_START, flags)));
+    private static CsError track(final TestNode node, final TestConnection client, final int flags) {
+        return error(node.call(QuorumService.ID, client, request(QuorumMessages.TRACK_START, flags)));
     }
 
     private static CsError error(final MemorySegment response) {
         return CsError.of(ResponseHeader.error(response, 0));
     }
 
-    private static int result(final TestNode node, final TestSession session, final int request, final int argument) {
-        return Marshal.getInt(node.call(QuorumService.ID, session, request(request, argument)), QuorumMessages.RESULT);
+    private static int result(final TestNode node, final TestConnection client, final int request, final int argument) {
+        return Marshal.getInt(node.call(QuorumService.ID, client, request(request, argument)), QuorumMessages.RESULT);
     }
 
     private static List<Integer> ids(final MemorySegment event, final long at, final long count) {
@@ -83,9 +82,9 @@ final class QuorumServiceTest {
     }
 
     /** Removes the received events and returns them as text, including their ring ids. */
-    private static List<String> take(final TestSession session) {
+    private static List<String> take(final TestConnection client) {
         final List<String> descriptions = new ArrayList<>();
-        for (final MemorySegment e : session.takeEvents()) {
+        for (final MemorySegment e : client.takeEvents()) {
             final int id = Marshal.getInt(e, 0);
             assertEquals(e.byteSize(), Marshal.getInt(e, 8), "length in the header");
             descriptions.add(
@@ -135,48 +134,48 @@ final class QuorumServiceTest {
     @Test
     void shouldNotifyModelV0TrackersOfQuorumStateForEachRing() {
         final TestNode node = threeNodes();
-        final TestSession session = connect(node, V0);
-        assertEquals(CsError.OK, track(node, session, QuorumMessages.TRACK_CHANGES));
-        assertEquals(List.of("event 3", "response"), session.order());
-        assertEquals(List.of("v0 1 [1, 2, 3] seq 4"), take(session));
+        final TestConnection client = connect(node, V0);
+        assertEquals(CsError.OK, track(node, client, QuorumMessages.TRACK_CHANGES));
+        assertEquals(List.of("event 3", "response"), client.order());
+        assertEquals(List.of("v0 1 [1, 2, 3] seq 4"), take(client));
         formRing(1, 2);
         formRing(1);
-        assertEquals(List.of("v0 1 [1, 2] seq 8", "v0 0 [1] seq 12"), take(session));
+        assertEquals(List.of("v0 1 [1, 2] seq 8", "v0 0 [1] seq 12"), take(client));
     }
 
     @Test
     void shouldSendNodelistBeforeQuorumStateToModelV1Trackers() {
         final TestNode node = threeNodes();
-        final TestSession session = connect(node, V1);
-        assertEquals(CsError.OK, track(node, session, QuorumMessages.TRACK_CURRENT | QuorumMessages.TRACK_CHANGES));
-        assertEquals(List.of("event 7", "event 6", "response"), session.order().subList(1, 4));
-        assertEquals(List.of("nodes [1, 2, 3] joined [] left [] ring 1.4", "v1 1 [1, 2, 3] ring 1.4"), take(session));
+        final TestConnection client = connect(node, V1);
+        assertEquals(CsError.OK, track(node, client, QuorumMessages.TRACK_CURRENT | QuorumMessages.TRACK_CHANGES));
+        assertEquals(List.of("event 7", "event 6", "response"), client.order().subList(1, 4));
+        assertEquals(List.of("nodes [1, 2, 3] joined [] left [] ring 1.4", "v1 1 [1, 2, 3] ring 1.4"), take(client));
         formRing(1, 2);
-        assertEquals(List.of("nodes [1, 2] joined [] left [3] ring 1.8", "v1 1 [1, 2] ring 1.8"), take(session));
+        assertEquals(List.of("nodes [1, 2] joined [] left [3] ring 1.8", "v1 1 [1, 2] ring 1.8"), take(client));
         node(2, "corosync_votequorum");
         formRing(1, 2);
-        assertEquals(List.of("nodes [1, 2] joined [2] left [2] ring 1.12", "v1 1 [1, 2] ring 1.12"), take(session));
+        assertEquals(List.of("nodes [1, 2] joined [2] left [2] ring 1.12", "v1 1 [1, 2] ring 1.12"), take(client));
         formRing(1);
-        assertEquals(List.of("nodes [1] joined [] left [2] ring 1.16", "v1 0 [1] ring 1.16"), take(session));
+        assertEquals(List.of("nodes [1] joined [] left [2] ring 1.16", "v1 0 [1] ring 1.16"), take(client));
     }
 
     @Test
     void shouldReportPreviousRingIdInQuorumStateDuringSynchronisation() {
         final TestNode node = threeNodes();
-        final TestSession session = connect(node, V1);
+        final TestConnection client = connect(node, V1);
         ring.install(1);
-        assertEquals(CsError.OK, track(node, session, QuorumMessages.TRACK_CHANGES));
-        assertEquals(List.of("nodes [1] joined [] left [] ring 1.8", "v1 1 [1, 2, 3] ring 1.4"), take(session));
+        assertEquals(CsError.OK, track(node, client, QuorumMessages.TRACK_CHANGES));
+        assertEquals(List.of("nodes [1] joined [] left [] ring 1.8", "v1 1 [1, 2, 3] ring 1.4"), take(client));
         ring.run();
-        assertEquals(List.of("nodes [1] joined [] left [2, 3] ring 1.8", "v1 0 [1] ring 1.8"), take(session));
+        assertEquals(List.of("nodes [1] joined [] left [2, 3] ring 1.8", "v1 0 [1] ring 1.8"), take(client));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {V0, V1})
     void shouldNotifyTrackersAccordingToTheirFlags(final int model) {
         final TestNode node = threeNodes();
-        final TestSession once = connect(node, model);
-        final TestSession changes = connect(node, model);
+        final TestConnection once = connect(node, model);
+        final TestConnection changes = connect(node, model);
         assertEquals(CsError.OK, track(node, once, QuorumMessages.TRACK_CURRENT));
         assertEquals(CsError.OK, track(node, changes, QuorumMessages.TRACK_CHANGES_ONLY));
         assertEquals(1 + model, take(once).size());
@@ -195,36 +194,36 @@ final class QuorumServiceTest {
     @Test
     void shouldReturnQuorateFlagAndProviderType() {
         final TestNode node = threeNodes();
-        final TestSession session = connect(node, V0);
-        assertEquals(1, result(node, session, QuorumMessages.GET_QUORATE, 0));
-        assertEquals(1, result(node, session, QuorumMessages.GET_TYPE, 0));
+        final TestConnection client = connect(node, V0);
+        assertEquals(1, result(node, client, QuorumMessages.GET_QUORATE, 0));
+        assertEquals(1, result(node, client, QuorumMessages.GET_TYPE, 0));
         formRing(1);
-        assertEquals(0, result(node, session, QuorumMessages.GET_QUORATE, 0));
+        assertEquals(0, result(node, client, QuorumMessages.GET_QUORATE, 0));
     }
 
     @Test
     void shouldRejectUnknownModelAndKeepCurrentOne() {
         final TestNode node = threeNodes();
-        final TestSession session = connect(node, V0);
+        final TestConnection client = connect(node, V0);
         assertEquals(
                 CsError.INVALID_PARAM,
-                error(node.call(QuorumService.ID, session, request(QuorumMessages.MODEL_GET_TYPE, 2))));
-        assertEquals(CsError.OK, track(node, session, QuorumMessages.TRACK_CURRENT));
-        assertEquals(List.of("v0 1 [1, 2, 3] seq 4"), take(session));
+                error(node.call(QuorumService.ID, client, request(QuorumMessages.MODEL_GET_TYPE, 2))));
+        assertEquals(CsError.OK, track(node, client, QuorumMessages.TRACK_CURRENT));
+        assertEquals(List.of("v0 1 [1, 2, 3] seq 4"), take(client));
     }
 
     @Test
     void shouldBeQuorateAndSilentWithoutAProvider() {
         final TestNode node = node(1, null);
         formRing(1);
-        final TestSession session = connect(node, V0);
-        assertEquals(1, result(node, session, QuorumMessages.GET_QUORATE, 0));
-        assertEquals(0, result(node, session, QuorumMessages.GET_TYPE, 0));
-        assertEquals(CsError.OK, track(node, session, QuorumMessages.TRACK_CHANGES));
-        assertEquals(List.of("v0 1 [] seq 0"), take(session));
+        final TestConnection client = connect(node, V0);
+        assertEquals(1, result(node, client, QuorumMessages.GET_QUORATE, 0));
+        assertEquals(0, result(node, client, QuorumMessages.GET_TYPE, 0));
+        assertEquals(CsError.OK, track(node, client, QuorumMessages.TRACK_CHANGES));
+        assertEquals(List.of("v0 1 [] seq 0"), take(client));
         node(2, null);
         formRing(1, 2);
-        assertEquals(List.of(), take(session));
+        assertEquals(List.of(), take(client));
     }
 
     @Test

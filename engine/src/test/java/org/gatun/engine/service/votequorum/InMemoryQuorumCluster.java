@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.service.TestConnection;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
-import org.gatun.engine.service.TestSession;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
@@ -27,7 +27,7 @@ final class InMemoryQuorumCluster {
 
     private final TestRing ring = new TestRing();
     private final TreeMap<Integer, TestNode> nodes = new TreeMap<>();
-    private final TreeMap<Integer, TestSession> clients = new TreeMap<>();
+    private final TreeMap<Integer, TestConnection> clients = new TreeMap<>();
     private final int[] votes;
     private final Map<String, ConfigValue> options;
     private int firstId = 1;
@@ -120,7 +120,7 @@ final class InMemoryQuorumCluster {
         return ring;
     }
 
-    TestSession client(final int id) {
+    TestConnection client(final int id) {
         return clients.computeIfAbsent(id, missing -> node(id).connect(VoteQuorumService.ID, 100 + id));
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import java.util.List;
 import java.util.Random;
 import org.gatun.engine.service.HealthReport;
-import org.gatun.engine.totem.srp.state.MissedMessages;
+import org.gatun.engine.totem.srp.stats.MissedMessages;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedRing;

@@ -204,7 +204,8 @@ public final class Recovery {
         joined.setDifference(ring.newMembers(), transMembers);
         failed.setDifference(left, leaving);
         ring.install(committed.capabilities);
-        ring.counters.tokenGaps.onInstall(ring, left.size() > 0, joined.size() > 0);
+        ring.counters.tokenGaps.onInstall(
+                ring.parameters(), ring.members().size(), left.size(), joined.size(), ring.counters.lastTokenRxNs);
         final RingId id = ring.id();
         ring.listener.onConfigurationChange(
                 /* transitional= */ true, id, transMembers.toArray(), left.toArray(), new int[0]);

@@ -1,5 +1,10 @@
 package org.gatun.engine.totem.srp.state;
 
+import org.gatun.engine.totem.srp.stats.LatencyHistogram;
+import org.gatun.engine.totem.srp.stats.MissedMessages;
+import org.gatun.engine.totem.srp.stats.RingStallTimer;
+import org.gatun.engine.totem.srp.stats.TokenGapTimer;
+
 /**
  * The counters behind {@code stats.srp.*}. Confined to the ring thread.
  */
@@ -51,9 +56,9 @@ public final class RingCounters {
     /** The ring's only estimate of the rotation time, which excludes token holds. */
     public final RoundTripEstimator rotationTime = new RoundTripEstimator();
     /** The survived gaps between tokens, which {@link #clear} keeps. */
-    public final TokenGaps tokenGaps = new TokenGaps();
+    public final TokenGapTimer tokenGaps = new TokenGapTimer();
     /** The stalls for the journal, which {@link #clear} keeps. */
-    public final StallTracker stalls = new StallTracker();
+    public final RingStallTimer stalls = new RingStallTimer();
 
     /** The lasting losses for the health report, which {@link #clear} keeps. */
     public final MissedMessages missed = new MissedMessages();

@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.gatun.engine.totem.srp.stats.LatencyHistogram;
 import org.junit.jupiter.api.Test;
 
 class LatencyHistogramTest {

@@ -1,0 +1,546 @@
+package org.gatun.impl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import org.gatun.GatunException;
+import org.gatun.Group;
+import org.gatun.Member;
+import org.gatun.SegmentListener;
+import org.gatun.StateMachine.SnapshotWriter;
+import org.gatun.StatefulListener;
+import org.gatun.View;
+import org.gatun.client.CpgReason;
+import org.gatun.ipc.api.CsError;
+import org.gatun.spi.Snapshot;
+
+/**
+ * Keeps a {@link StatefulListener} synchronized with its group; see section 11 of {@code docs/PROTOCOL.md}. Its own messages travel in the
+ * group's order, so each has the same position on all members. Confined to the loop thread.
+ */
+final class StateTransfer implements SegmentListener {
+    /** Random bytes that begin each message of this protocol. The kind and an id follow. */
+    private static final MemorySegment MAGIC =
+            MemorySegment.ofArray(new long[] {0x8f3c_51d7_e2a9_064bL, 0x1db6_c470_9a5e_f328L});
+
+    private static final int HEADER_BYTES = 2 * Long.BYTES + 1 + Long.BYTES;
+    private static final byte CALL = 1;
+    private static final byte ANSWER = 2;
+    private static final byte FETCH = 3;
+    private static final byte CHUNK = 4;
+    private static final byte FAILURE = 5;
+    /** Only one chunk is under way, so an ordinary message waits for no more than that. Only heavy traffic makes it more. */
+    private static final int MIN_CHUNK_BYTES = 8192;
+
+    private static final int MAX_CHUNK_BYTES = 1_000_000;
+    private static final int MAX_FETCH_BYTES = 32 * MAX_CHUNK_BYTES;
+    private static final System.Logger LOGGER = System.getLogger("org.gatun.Group");
+
+    private static final int EVENT_OVERHEAD_BYTES = 128;
+    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(5);
+
+    private final JoinedGroup group;
+    private final StatefulListener listener;
+    private final Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+    /** The most that waiting events may take of the heap. */
+    private final long maxWaitingBytes = Runtime.getRuntime().maxMemory() / 8;
+    /** What this member donates, by receiver, and under its own key what it receives. */
+    private final Map<Long, Snapshot> snapshots = new ConcurrentHashMap<>();
+
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private long waitingBytes;
+    private boolean isSynchronized;
+    private View view;
+    private volatile Download download;
+    /** How long a donor may be silent. It doubles each time, because a snapshot may really take that long. */
+    private volatile Duration patience = FIRST_PATIENCE;
+    /** The bytes that a transfer takes for each byte of ordinary traffic. It doubles when the traffic has outrun one. */
+    private long share = 1;
+    /** Why each donor has failed, since this member was last synchronized. */
+    private final Map<Long, String> failedDonors = new HashMap<>();
+
+    // The last call of this view, this member's answer to it or null, and the answers so far.
+    private long callId;
+    /** Whether no call since the last merge has had all its answers. */
+    private boolean isMergeOpen;
+
+    private StateAnswer ownAnswer;
+    private final List<StateAnswer> answers = new ArrayList<>();
+
+    // See StateAnswer.
+    private long ring;
+    private long position;
+    private long line;
+    /** The present ring while the state is in use, otherwise 0. */
+    private long openRing;
+
+    /** The transfer to this member. */
+    private static final class Download {
+        final long id = ThreadLocalRandom.current().nextLong();
+        final long donor;
+        volatile long received;
+        /** The bytes that waited at the last request. */
+        long waitingBefore;
+        /** The offset up to which chunks have been requested. */
+        long requested;
+
+        Download(final long donor) {
+            this.donor = donor;
+        }
+    }
+
+    StateTransfer(final JoinedGroup group, final StatefulListener listener) {
+        this.group = group;
+        this.listener = listener;
+    }
+
+    static boolean isControl(final MemorySegment message, final long offset, final int length) {
+        return length >= HEADER_BYTES
+                && message.get(ValueLayout.JAVA_LONG_UNALIGNED, offset) == MAGIC.get(ValueLayout.JAVA_LONG, 0)
+                && message.get(ValueLayout.JAVA_LONG_UNALIGNED, offset + Long.BYTES)
+                        == MAGIC.get(ValueLayout.JAVA_LONG, Long.BYTES);
+    }
+
+    private static long keyOf(final Member member) {
+        return (long) member.nodeId() << Integer.SIZE | Integer.toUnsignedLong(member.pid());
+    }
+
+    private long self() {
+        return keyOf(group.self());
+    }
+
+    @Override
+    public void onJoin(final Group joined) {
+        listener.onJoin(joined);
+    }
+
+    @Override
+    public void onMessage(final Member from, final MemorySegment message, final long offset, final int length) {
+        try {
+            if (isControl(message, offset, length)) {
+                onControl(keyOf(from), JoinedGroup.copy(message, offset, length).position((int) MAGIC.byteSize()));
+                return;
+            }
+            final long quorateRing = quorateRing();
+            if (isSynchronized) {
+                count(quorateRing);
+                JoinedGroup.deliver(listener, from, message, offset, length);
+            } else {
+                final ByteBuffer copy = JoinedGroup.copy(message, offset, length);
+                postpone(length, () -> {
+                    count(quorateRing);
+                    listener.onMessage(from, copy);
+                });
+            }
+        } catch (final IOException e) {
+            final GatunException failure = new GatunException(
+                    "group " + group.name() + ": cannot receive the state: " + e.getMessage(),
+                    CsError.FAILED_OPERATION,
+                    e);
+            group.end(failure);
+            throw failure;
+        } catch (final RuntimeException | Error e) {
+            // A state that may lack a part of a message must not be donated.
+            group.end(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public void onView(final View next) {
+        // After a merge, only a member that has kept its quorum and its peers can go on. The answers show if two lines
+        // did.
+        final boolean isMerge =
+                next.joined().stream().anyMatch(joined -> next.reasons().get(joined) != CpgReason.JOIN);
+        final boolean mayBeOutdated =
+                isMerge && !(isSynchronized && view.isQuorate() && next.left().isEmpty());
+        isMergeOpen |= isMerge;
+        onChange(
+                next,
+                () -> {
+                    ownAnswer = null;
+                    next.left().forEach(left -> forget(keyOf(left)));
+                    if (mayBeOutdated) {
+                        desynchronize();
+                    } else if (isMergeOpen && isSynchronized) {
+                        call();
+                    }
+                },
+                () -> {
+                    if (!next.left().isEmpty()) {
+                        next.members().forEach(member -> line = Long.rotateLeft(line, 7) * 31 + keyOf(member));
+                    }
+                    listener.onView(next);
+                });
+    }
+
+    @Override
+    public void onQuorum(final View next) {
+        onChange(next, () -> {}, () -> listener.onQuorum(next));
+    }
+
+    private void onChange(final View next, final Runnable update, final Runnable event) {
+        try {
+            view = next;
+            update.run();
+            if (isSynchronized) {
+                recordRing(quorateRing());
+                event.run();
+                return;
+            }
+            postpone(0, event);
+            if (download == null) {
+                call();
+            }
+        } catch (final RuntimeException | Error e) {
+            group.end(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public void onDisconnect() {
+        desynchronize();
+        listener.onDisconnect();
+    }
+
+    /** Returns the sequence number of the last view's ring, or 0 without quorum. */
+    private long quorateRing() {
+        return view.isQuorate() ? group.ringSequence() : 0;
+    }
+
+    private void count(final long quorateRing) {
+        if (quorateRing != 0) {
+            position++;
+            recordRing(quorateRing);
+            openRing = quorateRing;
+        }
+    }
+
+    private void recordRing(final long present) {
+        if (openRing != 0 && openRing != present) {
+            ring = Math.max(ring, openRing);
+            openRing = present;
+        }
+    }
+
+    /** Ends the transfers with a member that has left. */
+    private void forget(final long member) {
+        release(member);
+        if (download != null && download.donor == member) {
+            download = null;
+        }
+    }
+
+    private void desynchronize() {
+        download = null;
+        releaseSnapshots();
+        recordRing(0);
+        if (isSynchronized) {
+            isSynchronized = false;
+            listener.onUnsynchronized();
+        }
+    }
+
+    private void postpone(final int length, final Runnable event) {
+        waiting.add(event);
+        waitingBytes += EVENT_OVERHEAD_BYTES + length;
+        if (waitingBytes <= maxWaitingBytes) {
+            return;
+        }
+        LOGGER.log(
+                Level.WARNING,
+                "group {0}: dropped the messages that waited for the state, which filled an eighth of the heap. {1}",
+                group.name(),
+                download == null ? "There is no quorum, or a member does not answer" : "The transfer starts again");
+        dropWaiting();
+        if (download != null) {
+            download = null;
+            share = Math.min(2 * share, MAX_CHUNK_BYTES);
+            call();
+        }
+    }
+
+    /** Replaces the waiting events by the view that they have led to. */
+    private void dropWaiting() {
+        final View now = JoinedGroup.withQuorum(view, view.isQuorate());
+        waiting.clear();
+        waiting.add(() -> listener.onQuorum(now));
+        waitingBytes = 0;
+    }
+
+    private void call() {
+        callAndEnd(0);
+    }
+
+    /** Calls for answers, and ends the download with an id, whichever member has it. Thread-safe. */
+    private void callAndEnd(final long downloadId) {
+        send(
+                CALL,
+                ThreadLocalRandom.current().nextLong(),
+                ByteBuffer.allocate(Long.BYTES).putLong(0, downloadId));
+    }
+
+    private void onControl(final long from, final ByteBuffer message) throws IOException {
+        final byte kind = message.get();
+        final long id = message.getLong();
+        final boolean isForDownload = download != null && download.id == id;
+        if (kind == CALL) {
+            download = download != null && download.id == message.getLong() ? null : download;
+            callId = id;
+            answers.clear();
+            ownAnswer = new StateAnswer(self(), isSynchronized, view.isQuorate(), openRing != 0, ring, position, line);
+            send(ANSWER, id, ownAnswer.encode());
+        } else if (kind == ANSWER && ownAnswer != null && callId == id) {
+            onAnswer(StateAnswer.decode(from, message));
+        } else if (kind == FETCH) {
+            onFetch(from, id, message.getLong(), message.getLong(), message.getInt());
+        } else if (kind == CHUNK && isForDownload) {
+            onChunk(message.getLong(), message);
+        } else if (kind == FAILURE && isForDownload) {
+            failedDonors.put(from, UTF_8.decode(message).toString());
+            download = null;
+            call();
+        }
+    }
+
+    private void onAnswer(final StateAnswer answer) throws IOException {
+        answers.add(answer);
+        isMergeOpen &= answers.size() < view.members().size();
+        if (isSynchronized) {
+            if (ownAnswer.isSynchronized() && answer.displaces(ownAnswer)) {
+                desynchronize();
+                call();
+            }
+        } else if (download == null && !ownAnswer.isSynchronized()) {
+            chooseDonor(answer);
+        }
+    }
+
+    private void chooseDonor(final StateAnswer latest) throws IOException {
+        if (latest.isSynchronized() && !ownAnswer.displaces(latest) && !failedDonors.containsKey(latest.member())) {
+            beginDownload(latest.member());
+        } else if (answers.size() == view.members().size()) {
+            final List<StateAnswer> holders =
+                    answers.stream().filter(StateAnswer::isSynchronized).toList();
+            if (holders.isEmpty()) {
+                elect();
+            } else if (holders.stream().allMatch(holder -> failedDonors.containsKey(holder.member()))) {
+                throw new IOException("no member can take a snapshot: " + failedDonors.values());
+            }
+        }
+    }
+
+    /** All members choose alike. A minority chooses none, because a majority may have applied the waiting messages to a better state. */
+    private void elect() {
+        if (answers.stream().noneMatch(StateAnswer::isQuorate)) {
+            return;
+        }
+        final long winner = Collections.max(answers, StateAnswer.RANK).member();
+        if (winner == self()) {
+            line = callId;
+            synchronize();
+        } else {
+            beginDownload(winner);
+        }
+    }
+
+    private void beginDownload(final long donor) {
+        download = new Download(donor);
+        fetch();
+        watch(download);
+    }
+
+    private void fetch() {
+        final long traffic = download.received == 0 ? 0 : waitingBytes - download.waitingBefore;
+        download.waitingBefore = download.received == 0 ? 0 : waitingBytes;
+        final int length = Math.clamp(share * traffic, MIN_CHUNK_BYTES, MAX_FETCH_BYTES);
+        download.requested += length;
+        send(
+                FETCH,
+                download.id,
+                ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES)
+                        .putLong(download.donor)
+                        .putLong(download.received)
+                        .putInt(length)
+                        .flip());
+    }
+
+    private void onFetch(final long from, final long id, final long donor, final long offset, final int length) {
+        if (offset == 0) {
+            release(from);
+        }
+        if (offset == 0 && download != null && download.id == id) {
+            // The donor takes its snapshot at this position.
+            dropWaiting();
+            snapshots.put(from, new Snapshot(directory).withoutSyncs());
+        }
+        if (donor != self()) {
+            return;
+        }
+        if (offset == 0 && isSynchronized) {
+            beginDonation(from, id);
+        } else if (snapshots.containsKey(from)) {
+            continueDonation(from, id, offset, length);
+        } else {
+            // This member has given up its state.
+            callAndEnd(id);
+        }
+    }
+
+    private void beginDonation(final long to, final long id) {
+        final byte[] rank = ByteBuffer.allocate(4 * Long.BYTES)
+                .putLong(openRing)
+                .putLong(ring)
+                .putLong(position)
+                .putLong(line)
+                .array();
+        final Optional<SnapshotWriter> detached = listener.captureSnapshot();
+        final Snapshot snapshot = new Snapshot(directory).withoutSyncs();
+        final Runnable donation = () -> {
+            try {
+                snapshot.fill(out -> {
+                    out.write(rank);
+                    detached.orElse(listener::snapshot).writeTo(out);
+                });
+                sendChunks(snapshot, id, 0, MIN_CHUNK_BYTES);
+            } catch (final IOException | RuntimeException e) {
+                sendFailure(id, e);
+            }
+        };
+        snapshots.put(to, snapshot);
+        if (detached.isPresent()) {
+            Thread.ofPlatform().name("gatun-snapshot").daemon().start(donation);
+        } else {
+            donation.run();
+        }
+    }
+
+    private void continueDonation(final long to, final long id, final long offset, final int length) {
+        try {
+            final Snapshot snapshot = snapshots.get(to);
+            sendChunks(snapshot, id, offset, length);
+            if (offset + length >= snapshot.length()) {
+                release(to);
+            }
+        } catch (final IOException e) {
+            sendFailure(id, e);
+        }
+    }
+
+    private void sendChunks(final Snapshot snapshot, final long id, final long offset, final int length)
+            throws IOException {
+        final long end = Math.min(offset + length, snapshot.length());
+        for (long at = offset; at < end; at += MAX_CHUNK_BYTES) {
+            final byte[] chunk = snapshot.read(at, (int) Math.min(end - at, MAX_CHUNK_BYTES));
+            send(
+                    CHUNK,
+                    id,
+                    ByteBuffer.allocate(Long.BYTES + chunk.length)
+                            .putLong(snapshot.length())
+                            .put(chunk)
+                            .flip());
+        }
+    }
+
+    private void sendFailure(final long id, final Exception failure) {
+        send(FAILURE, id, UTF_8.encode(String.format("%.500s", failure)));
+    }
+
+    private void onChunk(final long length, final ByteBuffer bytes) throws IOException {
+        final Snapshot snapshot = snapshots.get(self());
+        snapshot.append(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+        download.received = snapshot.length();
+        if (snapshot.length() < length) {
+            if (download.received == download.requested) {
+                fetch();
+            }
+            return;
+        }
+        final DataInputStream in = new DataInputStream(snapshot.open());
+        openRing = in.readLong();
+        ring = in.readLong();
+        position = in.readLong();
+        line = in.readLong();
+        listener.restore(in);
+        release(self());
+        download = null;
+        synchronize();
+    }
+
+    private void synchronize() {
+        isSynchronized = true;
+        failedDonors.clear();
+        patience = FIRST_PATIENCE;
+        while (!waiting.isEmpty() && !group.isEnded()) {
+            waiting.remove().run();
+        }
+        recordRing(quorateRing());
+        waitingBytes = 0;
+        if (!group.isEnded()) {
+            listener.onSynchronized(view);
+        }
+    }
+
+    /** Calls again if the donor hangs. This needs a thread, because the group may have no further event. */
+    private void watch(final Download watched) {
+        final long patienceNs = patience.toNanos();
+        Thread.ofVirtual().name("gatun-transfer").start(() -> {
+            for (long before = -1;
+                    download == watched && watched.received != before;
+                    LockSupport.parkNanos(patienceNs)) {
+                before = watched.received;
+            }
+            if (download == watched) {
+                patience = patience.multipliedBy(2);
+                callAndEnd(watched.id);
+            }
+        });
+    }
+
+    private void send(final byte kind, final long id, final ByteBuffer body) {
+        final ByteBuffer message = ByteBuffer.allocate(HEADER_BYTES + body.remaining())
+                .put(MAGIC.toArray(ValueLayout.JAVA_BYTE))
+                .put(kind)
+                .putLong(id)
+                .put(body);
+        try {
+            group.sendUnchecked(MemorySegment.ofArray(message.array()), 0, message.capacity());
+        } catch (final GatunException e) {
+            // After the loss of the engine, the next view starts anew.
+            if (e.error() != CsError.LIBRARY && !group.isEnded()) {
+                throw e;
+            }
+        }
+    }
+
+    private void release(final long receiver) {
+        final Snapshot snapshot = snapshots.remove(receiver);
+        if (snapshot != null) {
+            snapshot.close();
+        }
+    }
+
+    /** Thread-safe. */
+    void releaseSnapshots() {
+        snapshots.keySet().forEach(this::release);
+    }
+}

@@ -1,0 +1,2 @@
+/** Control over the JVM's just-in-time compilers. */
+package org.gatun.natives.jit;
