@@ -32,6 +32,61 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Checks the safety invariants on clusters with default settings, for fixed seeds. Use {@code bin/gatun sim --safety}
  * for other seeds.
+ *
+ * <p>A seed selects 2 to 7 nodes and their configuration. Some nodes are stand-ins for C corosync: Gatun without
+ * extensions and with libknet's pings. They share Gatun's code, so only {@code bin/chaos compare} shows what C corosync
+ * does. Each episode starts from a stable ring, injects a few overlapping faults, and waits for a ring of all nodes.
+ * Later episodes add attackers, engine changes, host resets, late clients, and restarts or reloads under lasting
+ * conditions such as a slow port.
+ *
+ * <p>Order, uniform delivery and the fencing deadline are always checked. The other rules apply on the networks that
+ * {@link org.gatun.sim.safety.Envelope} supports. {@link org.gatun.sim.network.WireMonitor} checks the encryption, and
+ * {@link org.gatun.sim.run.ReloadScenario} lists the rules of {@code --reloads}.
+ *
+ * <p>{@link SafetyChecker} applies the following rules. {@code token}, {@code consensus}, {@code token_retransmit} and
+ * {@code hold} are the timers of these names, and bounds with {@code hold} have 250 ms of slack. In all rings:
+ *
+ * <ul>
+ *   <li><b>Fencing order:</b> after a clean split, an excluded node gives up quorum within
+ *       {@code hold + token_retransmit} of the survivors' view.
+ *   <li><b>Fencing deadline:</b> a Gatun node that a partition leaves in a minority has no quorum
+ *       {@code token + 2 * consensus} after its last token, under any other faults.
+ *   <li><b>Short outage:</b> faults that end within {@code token - token_retransmit}, a cut of one of several links,
+ *       and reloads evict no node. With a C member, libknet's links must also have time to return.
+ *   <li><b>No forgery:</b> forged datagrams cause no view in an encrypted ring.
+ *   <li><b>No replay:</b> datagrams that are replayed between Gatun nodes cause no view.
+ *   <li><b>Sessions persist:</b> the loss of all handshake frames causes no view in a running ring.
+ *   <li><b>Bounded join:</b> under lasting conditions, each partition has one ring within
+ *       {@code 2 * (token + consensus)} of the last restart. With a C member and many restarted nodes, the bound is one
+ *       {@code consensus} for each.
+ *   <li><b>Harmless reload:</b> under lasting conditions, reloads cause no view and delay no message by more than
+ *       {@code token}. With a C member, this is not checked under loss.
+ *   <li><b>No false duplicate:</b> no node is excluded as a duplicate, or reported as one except under replay.
+ * </ul>
+ *
+ * <p>In rings of Gatun nodes only:
+ *
+ * <ul>
+ *   <li><b>Fencing order:</b> after a fault other than a clean split, the bound is
+ *       {@code hold + token_retransmit + 2 * consensus}.
+ *   <li><b>No bystanders:</b> while a majority reach each other, the nodes that reach all others stay together. They
+ *       stay quorate, unless a member that their ring needs stops, or a quorum device chooses it after its restart.
+ *   <li><b>Most votes:</b> under a lasting cut, the possible ring with the most votes forms and is quorate.
+ *   <li><b>Bounded stall:</b> one faulty node or link delays the others' messages by at most
+ *       {@code token + consensus + hold}.
+ *   <li><b>Views settle:</b> such a fault causes at most two views for each outage, or eight if it is partial. A total
+ *       fault causes none after {@code 2 * (token + consensus)}.
+ *   <li><b>Fast failover:</b> with default settings, survivors with a quorum of their own report the new ring within
+ *       100 ms of a kill.
+ *   <li><b>Harmless exit:</b> other survivors keep their quorum for {@code token}, or until a restart.
+ *   <li><b>Harmless reset:</b> if nodes only stop and restart, the others stay together. They keep their quorum if a
+ *       majority runs, or is back within {@code token}.
+ * </ul>
+ *
+ * <p>Joins are not timed while a thread runs less than four times in {@code token}, or with a C member under delay.
+ * Stalls are not bounded while a member loses more than 3 %. Once it is excluded, the others may wait for a quorum
+ * device until it has left the ring itself, up to {@code sync_timeout}. With a C member, neither joins nor stalls are
+ * bounded behind a queue that cannot hold one multicast.
  */
 @ExtendWith(DisableLoggingExtension.class)
 final class SafetyTest {

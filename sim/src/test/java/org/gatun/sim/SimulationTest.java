@@ -15,7 +15,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks all protocol properties under random faults, for fixed seeds. Use {@code bin/gatun sim} for other seeds. */
+/**
+ * Checks all protocol properties under random faults, for fixed seeds. Use {@code bin/gatun sim} for other seeds.
+ *
+ * <p>A run has 1 to 32 nodes and a token timeout of one second. After its faults, one stable, quorate ring must deliver
+ * all messages within a minute. After corrupted frames, only that recovery is checked, and it may take 15 minutes.
+ * After the loss of a ring id file, only the clients' events are checked.
+ */
 @ExtendWith(DisableLoggingExtension.class)
 final class SimulationTest {
     /** The faults of random runs. {@link SafetyTest} requires all others. */

@@ -8,6 +8,11 @@ import picocli.CommandLine.Option;
 /**
  * Implements {@code bin/chaos}: runs {@link ChaosRing} once for a given seed, or with consecutive seeds for a number of
  * minutes.
+ *
+ * <p>A seed generates a ring of three to five hosts, a workload and faults. Afterwards there must be one quorate ring,
+ * and the clients' events must satisfy extended virtual synchrony. The bugs of C corosync in {@code docs/FINDINGS.md}
+ * are recognised from its log, and counted. Meanwhile a {@link StatusChecker} judges the health that each host reports,
+ * and after the faults all nodes must report {@code OK} again.
  */
 @Command(
         name = "chaos",

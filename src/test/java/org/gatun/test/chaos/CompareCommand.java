@@ -12,7 +12,14 @@ import org.gatun.test.votequorum.VoteComparison;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bin/chaos compare}: runs a {@link ChaosComparison} or a {@link PacemakerComparison} over a range of seeds. */
+/**
+ * {@code bin/chaos compare}: runs a {@link ChaosComparison} or a {@link PacemakerComparison} over a range of seeds.
+ *
+ * <p>C corosync is the oracle. A seed generates a configuration and three episodes of faults. Faults race with the
+ * token, so only totals are judged: run many seeds, or repeat one episode with {@code --rounds=10}. An episode is not
+ * judged if the machine delays the clients by more than {@link EpisodeMetric#SCHEDULING_MS}. If that keeps happening,
+ * the run fails.
+ */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,

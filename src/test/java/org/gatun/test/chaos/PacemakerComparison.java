@@ -11,7 +11,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.gatun.test.engines.EngineMix;
 
-/** Runs plans with pacemaker on their own engines and on C corosync, and compares the totals. Runs once. */
+/**
+ * Runs plans with pacemaker on their own engines and on C corosync, and compares the totals. Runs once.
+ *
+ * <p>Each node runs pacemaker with one resource, an attribute changes every second, and the fence agent only logs. The
+ * comparison counts the healthy nodes that suffer each {@link Harm}, and fails if any total is above that of C
+ * corosync.
+ *
+ * <p>A seed's {@link PacemakerPlan} has two to five nodes, of which some may be down for maintenance, and a majority,
+ * {@code two_node}, {@code auto_tie_breaker} or a real corosync-qnetd. Its two episodes have host resets, engine
+ * crashes, cuts, pauses, late clients and reloads. None gives pacemaker a reason to act against a healthy node. A
+ * {@link PacemakerScenario} is a fixed plan.
+ *
+ * <p>A fenced node keeps running here, and can rejoin and plan to fence a healthy peer. That counts too, so the report
+ * names the node that made each plan. {@link PacemakerLog#scheduled} explains the one plan that does not count.
+ * {@code --verbose} prints every view, and where the logs are.
+ */
 final class PacemakerComparison {
     /** What an administrator sees. Each counts healthy nodes, at most once in a run. */
     enum Harm {

@@ -18,9 +18,9 @@ import org.gatun.test.engines.Compilers;
 import org.gatun.test.engines.EngineMix;
 
 /**
- * The situations in which Gatun is, or once was, worse than C corosync; see docs/LIMITS.md. Times are multiples of
- * the token timeout T, so a member is excluded after 2.2. A node counts as healthy unless it restarts, or has a fault
- * for longer than that.
+ * The situations in which Gatun could be worse than C corosync; see docs/LIMITS.md. Times are multiples of the token
+ * timeout T, so a member is excluded after 2.2. A node counts as healthy unless it restarts, or has a fault for longer
+ * than that.
  */
 enum PacemakerScenario {
     /** A host of a bare quorum is reset, and is back before it is excluded. */

@@ -9,7 +9,19 @@ import org.gatun.test.hosts.CheckoutPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bin/chaos soak}: runs rounds of faults on one {@link SoakRing}, and checks that its samples are flat. */
+/**
+ * {@code bin/chaos soak}: runs rounds of faults on one {@link SoakRing}, and checks that its samples are flat.
+ *
+ * <p>Five engines run with pacemaker, replicas, a store and load, under faults, restarts, reloads and key changes.
+ * Meanwhile a rolling deployment replaces the store's clients and one of its servers. After each round, everything must
+ * recover. Delivery order, fencing order, and the histories of the replicas, the store and its locks are then checked.
+ *
+ * <p>One node's engine and replica are never restarted. Their memory, descriptors and threads, and the ring's latency,
+ * are plotted in {@code src/test/target/work/soak-PID/}. The medians of the run's last quarter must be close to those
+ * of its second. Two parts of the engine's native memory are bounded but fill slowly, and so are subtracted: the
+ * buffers for fragments, up to 2 MiB for each peer, and the JVM's metadata of compiled methods. The engines run with
+ * native memory tracking to measure the latter.
+ */
 @Command(
         name = "soak",
         mixinStandardHelpOptions = true,

@@ -9,7 +9,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code bin/chaos writes}: runs a {@link WriteCampaign}. */
+/**
+ * {@code bin/chaos writes}: runs a {@link WriteCampaign}.
+ *
+ * <p>Failed trials are kept in {@code src/test/target/work/writes-PID/}. With a quorum device, neither engine promises
+ * to lose no write. {@link org.gatun.test.engines.Compilers} selects the seeds that run with the shipped JVM options.
+ */
 @Command(
         name = "writes",
         mixinStandardHelpOptions = true,

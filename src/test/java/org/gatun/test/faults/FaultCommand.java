@@ -8,7 +8,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Implements {@code bin/faults}, which injects errors and delays into each of an engine's native calls. */
+/**
+ * Implements {@code bin/faults}, which injects errors and delays into each of an engine's native calls.
+ *
+ * <p>It discovers the native call sites of an engine's life cycle. Each then fails with each error in
+ * {@code errors.txt}, or blocks for five seconds. The engine must keep running, or exit with its own error message if
+ * it cannot start. The other nodes' ring must survive, and no group member may miss a message.
+ */
 @Command(
         name = "faults",
         mixinStandardHelpOptions = true,

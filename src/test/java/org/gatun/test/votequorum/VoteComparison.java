@@ -29,8 +29,13 @@ import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.votequorum.VoteSchedule.Step;
 
 /**
- * {@code bin/chaos compare --votes}: takes a C ring and a Gatun ring through the same {@link VoteSchedule}, and compares what
- * each node reports once a step has settled. A schedule ends at its first difference, from which all later ones could follow.
+ * {@code bin/chaos compare --votes}: takes a C ring and a Gatun ring through the same {@link VoteSchedule}, and
+ * compares what each node reports once a step has settled. A schedule ends at its first difference, from which all
+ * later ones could follow.
+ *
+ * <p>The steps start, stop, kill and partition nodes, and run an administrator's commands. A difference in quorum,
+ * votes or flags fails the run, unless {@code docs/DEVIATIONS.md} lists it, or the nodes went through different rings
+ * within the step, which depends on timing with either engine.
  */
 public final class VoteComparison {
     private static final Duration SETTLED = Duration.ofMillis(300);
