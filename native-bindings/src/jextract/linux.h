@@ -31,7 +31,6 @@
 #include <time.h>
 #include <linux/filter.h>
 #include <linux/futex.h>
-#include <linux/if_tun.h>
 #include <linux/openat2.h>
 #include <linux/pkt_sched.h>
 #include <linux/seccomp.h>
@@ -54,14 +53,13 @@
 #define OFFSET(name, field) name##_##field = offsetof(struct name, field)
 
 enum {
-    SIZE(addrinfo), OFFSET(addrinfo, ai_addr), OFFSET(addrinfo, ai_addrlen), OFFSET(addrinfo, ai_family),
+    SIZE(addrinfo), OFFSET(addrinfo, ai_addr), OFFSET(addrinfo, ai_addrlen),
         OFFSET(addrinfo, ai_next), OFFSET(addrinfo, ai_protocol), OFFSET(addrinfo, ai_socktype),
     SIZE(cmsghdr), OFFSET(cmsghdr, cmsg_len), OFFSET(cmsghdr, cmsg_level), OFFSET(cmsghdr, cmsg_type),
     SIZE(epoll_event), OFFSET(epoll_event, data), OFFSET(epoll_event, events),
     SIZE(group), OFFSET(group, gr_gid),
     SIZE(ifaddrs), OFFSET(ifaddrs, ifa_addr), OFFSET(ifaddrs, ifa_flags), OFFSET(ifaddrs, ifa_name),
         OFFSET(ifaddrs, ifa_netmask), OFFSET(ifaddrs, ifa_next),
-    SIZE(ifreq), OFFSET(ifreq, ifr_flags),
     SIZE(iovec), OFFSET(iovec, iov_base), OFFSET(iovec, iov_len),
     SIZE(ip_mreq), OFFSET(ip_mreq, imr_interface),
     SIZE(ipv6_mreq), OFFSET(ipv6_mreq, ipv6mr_interface),

@@ -9,7 +9,6 @@ package org.gatun.natives.abi;
 public final class LinuxAbi {
     public static final int ADDRINFO_AI_ADDR = 24;
     public static final int ADDRINFO_AI_ADDRLEN = 16;
-    public static final int ADDRINFO_AI_FAMILY = 4;
     public static final int ADDRINFO_AI_NEXT = 40;
     public static final int ADDRINFO_AI_PROTOCOL = 12;
     public static final int ADDRINFO_AI_SOCKTYPE = 8;
@@ -35,7 +34,6 @@ public final class LinuxAbi {
     public static final int BPF_W = 0;
     public static final int BPF_X = 8;
     public static final int CLOCK_MONOTONIC = 1;
-    public static final int CLOCK_REALTIME = 0;
     public static final int CLONE_NEWNET = (int) 1073741824L;
     public static final int CMSGHDR_CMSG_LEN = 0;
     public static final int CMSGHDR_CMSG_LEVEL = 8;
@@ -44,7 +42,6 @@ public final class LinuxAbi {
     public static final int E2BIG = 7;
     public static final int EACCES = 13;
     public static final int EADDRINUSE = 98;
-    public static final int EADDRNOTAVAIL = 99;
     public static final int EAFNOSUPPORT = 97;
     public static final int EAGAIN = 11;
     public static final int EBADE = 52;
@@ -98,16 +95,12 @@ public final class LinuxAbi {
     public static final int ESRCH = 3;
     public static final int ETIME = 62;
     public static final int ETIMEDOUT = 110;
-    public static final int FD_CLOEXEC = 1;
     public static final int FIONREAD = 21531;
     public static final int FUTEX_BITSET_MATCH_ANY = (int) 4294967295L;
     public static final int FUTEX_CLOCK_REALTIME = 256;
     public static final int FUTEX_PRIVATE_FLAG = 128;
     public static final int FUTEX_WAIT_BITSET = 9;
     public static final int FUTEX_WAKE = 1;
-    public static final int F_GETFD = 1;
-    public static final int F_GETFL = 3;
-    public static final int F_SETFD = 2;
     public static final int GROUP_GR_GID = 16;
     public static final int IFADDRS_IFA_ADDR = 24;
     public static final int IFADDRS_IFA_FLAGS = 16;
@@ -115,11 +108,8 @@ public final class LinuxAbi {
     public static final int IFADDRS_IFA_NETMASK = 32;
     public static final int IFADDRS_IFA_NEXT = 0;
     public static final int IFF_LOOPBACK = 8;
-    public static final int IFF_NO_PI = 4096;
-    public static final int IFF_TAP = 2;
     public static final int IFF_UP = 1;
     public static final int IFNAMSIZ = 16;
-    public static final int IFREQ_IFR_FLAGS = 16;
     public static final int IOVEC_IOV_BASE = 0;
     public static final int IOVEC_IOV_LEN = 8;
     public static final int IPPROTO_IP = 0;
@@ -221,7 +211,6 @@ public final class LinuxAbi {
     public static final int RLIMIT_RLIM_MAX = 8;
     public static final long RLIM_INFINITY = -1L;
     public static final int SA_RESTART = 268435456;
-    public static final int SA_SIGINFO = 4;
     public static final int SCHED_OTHER = 0;
     public static final int SCHED_PARAM_SCHED_PRIORITY = 0;
     public static final int SCHED_RR = 2;
@@ -240,7 +229,6 @@ public final class LinuxAbi {
     public static final int SIGQUIT = 3;
     public static final int SIGSTOP = 19;
     public static final int SIGTERM = 15;
-    public static final int SIGUSR2 = 12;
     public static final int SIGWINCH = 28;
     public static final long SIG_IGN_ADDRESS = 1L;
     public static final int SIG_UNBLOCK = 1;
@@ -250,7 +238,6 @@ public final class LinuxAbi {
     public static final int SIZEOF_GROUP = 32;
     public static final int SIZEOF_IDENTITY = 32;
     public static final int SIZEOF_IFADDRS = 56;
-    public static final int SIZEOF_IFREQ = 40;
     public static final int SIZEOF_IOVEC = 16;
     public static final int SIZEOF_IPV6_MREQ = 20;
     public static final int SIZEOF_IP_MREQ = 8;
@@ -311,7 +298,6 @@ public final class LinuxAbi {
     public static final int TC_PRIO_INTERACTIVE = 6;
     public static final int TIMESPEC_TV_NSEC = 8;
     public static final int TIMESPEC_TV_SEC = 0;
-    public static final long TUNSETIFF = 1074025674L;
     public static final int UCRED_GID = 8;
     public static final int UCRED_PID = 0;
     public static final int UCRED_UID = 4;

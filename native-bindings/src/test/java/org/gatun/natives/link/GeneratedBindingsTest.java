@@ -48,7 +48,7 @@ class GeneratedBindingsTest {
     private void compareAll(final String compiler, final Class<?> linux) throws Exception {
         assertTrue(compare(compiler, "linux.h", linux, List.of()) > 300);
         assertTrue(compare(compiler, "libknet.h", LibKnet.class, structs(LibKnet.class)) > 200);
-        assertTrue(compare(compiler, "nozzle.h", LibNozzle.class, structs(LibNozzle.class)) > 8);
+        assertTrue(compare(compiler, "nozzle.h", LibNozzle.class, structs(LibNozzle.class)) > 3);
     }
 
     /** Compiles a static assertion for each generated value, and returns their number. */

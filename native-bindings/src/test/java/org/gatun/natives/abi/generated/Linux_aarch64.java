@@ -329,15 +329,6 @@ public class Linux_aarch64 extends LinuxShared {
     public static int EADDRINUSE() {
         return EADDRINUSE;
     }
-    private static final int EADDRNOTAVAIL = (int)99L;
-    /**
-     * {@snippet lang=c :
-     * #define EADDRNOTAVAIL 99
-     * }
-     */
-    public static int EADDRNOTAVAIL() {
-        return EADDRNOTAVAIL;
-    }
     private static final int ECONNABORTED = (int)103L;
     /**
      * {@snippet lang=c :
@@ -472,42 +463,6 @@ public class Linux_aarch64 extends LinuxShared {
      */
     public static int O_NONBLOCK() {
         return O_NONBLOCK;
-    }
-    private static final int F_GETFD = (int)1L;
-    /**
-     * {@snippet lang=c :
-     * #define F_GETFD 1
-     * }
-     */
-    public static int F_GETFD() {
-        return F_GETFD;
-    }
-    private static final int F_SETFD = (int)2L;
-    /**
-     * {@snippet lang=c :
-     * #define F_SETFD 2
-     * }
-     */
-    public static int F_SETFD() {
-        return F_SETFD;
-    }
-    private static final int F_GETFL = (int)3L;
-    /**
-     * {@snippet lang=c :
-     * #define F_GETFL 3
-     * }
-     */
-    public static int F_GETFL() {
-        return F_GETFL;
-    }
-    private static final int FD_CLOEXEC = (int)1L;
-    /**
-     * {@snippet lang=c :
-     * #define FD_CLOEXEC 1
-     * }
-     */
-    public static int FD_CLOEXEC() {
-        return FD_CLOEXEC;
     }
     private static final int SOL_SOCKET = (int)1L;
     /**
@@ -905,15 +860,6 @@ public class Linux_aarch64 extends LinuxShared {
     public static int CLONE_NEWNET() {
         return CLONE_NEWNET;
     }
-    private static final int CLOCK_REALTIME = (int)0L;
-    /**
-     * {@snippet lang=c :
-     * #define CLOCK_REALTIME 0
-     * }
-     */
-    public static int CLOCK_REALTIME() {
-        return CLOCK_REALTIME;
-    }
     private static final int CLOCK_MONOTONIC = (int)1L;
     /**
      * {@snippet lang=c :
@@ -995,15 +941,6 @@ public class Linux_aarch64 extends LinuxShared {
     public static int SIGCONT() {
         return SIGCONT;
     }
-    private static final int SIGUSR2 = (int)12L;
-    /**
-     * {@snippet lang=c :
-     * #define SIGUSR2 12
-     * }
-     */
-    public static int SIGUSR2() {
-        return SIGUSR2;
-    }
     private static final int SIGWINCH = (int)28L;
     /**
      * {@snippet lang=c :
@@ -1012,15 +949,6 @@ public class Linux_aarch64 extends LinuxShared {
      */
     public static int SIGWINCH() {
         return SIGWINCH;
-    }
-    private static final int SA_SIGINFO = (int)4L;
-    /**
-     * {@snippet lang=c :
-     * #define SA_SIGINFO 4
-     * }
-     */
-    public static int SA_SIGINFO() {
-        return SA_SIGINFO;
     }
     private static final int SA_RESTART = (int)268435456L;
     /**
@@ -1481,24 +1409,6 @@ public class Linux_aarch64 extends LinuxShared {
     public static int FUTEX_CLOCK_REALTIME() {
         return FUTEX_CLOCK_REALTIME;
     }
-    private static final int IFF_TAP = (int)2L;
-    /**
-     * {@snippet lang=c :
-     * #define IFF_TAP 2
-     * }
-     */
-    public static int IFF_TAP() {
-        return IFF_TAP;
-    }
-    private static final int IFF_NO_PI = (int)4096L;
-    /**
-     * {@snippet lang=c :
-     * #define IFF_NO_PI 4096
-     * }
-     */
-    public static int IFF_NO_PI() {
-        return IFF_NO_PI;
-    }
     private static final int RESOLVE_NO_XDEV = (int)1L;
     /**
      * {@snippet lang=c :
@@ -1886,15 +1796,6 @@ public class Linux_aarch64 extends LinuxShared {
     public static int addrinfo_ai_addrlen() {
         return addrinfo_ai_addrlen;
     }
-    private static final int addrinfo_ai_family = (int)4L;
-    /**
-     * {@snippet lang=c :
-     * enum <anonymous>.addrinfo_ai_family = 4
-     * }
-     */
-    public static int addrinfo_ai_family() {
-        return addrinfo_ai_family;
-    }
     private static final int addrinfo_ai_next = (int)40L;
     /**
      * {@snippet lang=c :
@@ -2056,24 +1957,6 @@ public class Linux_aarch64 extends LinuxShared {
      */
     public static int ifaddrs_ifa_next() {
         return ifaddrs_ifa_next;
-    }
-    private static final int sizeof_ifreq = (int)40L;
-    /**
-     * {@snippet lang=c :
-     * enum <anonymous>.sizeof_ifreq = 40
-     * }
-     */
-    public static int sizeof_ifreq() {
-        return sizeof_ifreq;
-    }
-    private static final int ifreq_ifr_flags = (int)16L;
-    /**
-     * {@snippet lang=c :
-     * enum <anonymous>.ifreq_ifr_flags = 16
-     * }
-     */
-    public static int ifreq_ifr_flags() {
-        return ifreq_ifr_flags;
     }
     private static final int sizeof_iovec = (int)16L;
     /**
@@ -2821,15 +2704,6 @@ public class Linux_aarch64 extends LinuxShared {
      */
     public static int FUTEX_BITSET_MATCH_ANY() {
         return FUTEX_BITSET_MATCH_ANY;
-    }
-    private static final long TUNSETIFF = 1074025674L;
-    /**
-     * {@snippet lang=c :
-     * #define TUNSETIFF 1074025674
-     * }
-     */
-    public static long TUNSETIFF() {
-        return TUNSETIFF;
     }
     private static final long WDIOC_GETSUPPORT = 2150127360L;
     /**
