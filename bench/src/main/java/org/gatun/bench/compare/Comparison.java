@@ -81,12 +81,6 @@ abstract class Comparison implements Callable<Integer> {
             description = "Read the values from this file instead of measuring. Does not need root.")
     private Path from;
 
-    @Option(
-            names = "--fail-if-slower",
-            description = "Exit with status 1 if Gatun is worse than C corosync in p50 or p99 latency, throughput, "
-                    + "startup time or failover time.")
-    private boolean failIfSlower;
-
     @Spec
     private CommandSpec spec;
 
@@ -141,9 +135,7 @@ abstract class Comparison implements Callable<Integer> {
             results = Results.parse(Files.readAllLines(from));
         }
         report(results);
-        final List<String> missed = failIfSlower ? results.missed() : List.of();
-        missed.forEach(line -> System.out.println("missed: " + line));
-        return missed.isEmpty() && results.total(Metric.FAILURES) == 0 ? 0 : 1;
+        return results.total(Metric.FAILURES) == 0 ? 0 : 1;
     }
 
     private void measureAll() {

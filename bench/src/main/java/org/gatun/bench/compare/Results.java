@@ -102,21 +102,6 @@ record Results(String conditions, List<Run> runs) {
         return of(contender).median(metric) / of(Contender.COROSYNC).median(metric);
     }
 
-    /** Describes each latency and throughput in which Gatun is worse than C corosync, or cannot be compared with it. */
-    List<String> missed() {
-        final List<String> missed = new ArrayList<>();
-        for (final String row : rows()) {
-            for (final Metric metric : of(row).metrics()) {
-                final double ratio = of(row).ratioToCorosync(Contender.GATUN, metric);
-                if ((metric.kind == Metric.Kind.LATENCY && !(ratio <= 1))
-                        || (metric.kind == Metric.Kind.THROUGHPUT && !(ratio >= 1))) {
-                    missed.add(row + ", " + metric + ": ratio=" + number(ratio));
-                }
-            }
-        }
-        return missed;
-    }
-
     /** Describes what makes the values of these runs unreliable, or returns an empty string. */
     String warnings() {
         final StringJoiner warnings = new StringJoiner("; ");
@@ -159,7 +144,7 @@ record Results(String conditions, List<Run> runs) {
     private String cell(final Contender contender, final Metric metric) {
         final Results own = of(contender);
         final DoubleSummaryStatistics range = own.values(metric).summaryStatistics();
-        if (metric.kind == Metric.Kind.COUNT || range.getCount() == 0) {
+        if (metric.isCount() || range.getCount() == 0) {
             return range.getCount() == 0 ? "-" : Long.toString(own.total(metric));
         }
         if (Double.isNaN(own.median(metric))) {

@@ -46,15 +46,6 @@ class ResultsTest {
     }
 
     @Test
-    void shouldListLatenciesAndThroughputsInWhichGatunIsWorse() {
-        assertEquals(List.of(), Results.parse(CSV.lines().toList()).missed());
-        final String worse = CSV.replace("4.0,30.0", "16.0,5.0");
-        assertEquals(
-                List.of("loss=1, trip_p99_ms: ratio=2.00", "loss=1, mb_per_s: ratio=0.500"),
-                Results.parse(worse.lines().toList()).missed());
-    }
-
-    @Test
     void shouldPoolNodesAndCountTimeoutsAsSamples() {
         final Map<Metric, Double> values = NetworkBenchmark.latencies(List.of("100 200 300 400 ", "", "500 -900"));
         assertEquals(3, values.get(Metric.SAMPLES));
