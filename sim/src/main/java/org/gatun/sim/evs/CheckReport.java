@@ -101,11 +101,6 @@ public final class CheckReport {
         return lines;
     }
 
-    /** Returns the events of the first counterexample of a property, which must have been violated. */
-    public List<TraceEvent> witnesses(final EvsProperty property) {
-        return counterexamples.get(property).events;
-    }
-
     /** Returns the violated properties, in a new set. */
     public Set<EvsProperty> violated() {
         return new TreeSet<>(counterexamples.keySet());

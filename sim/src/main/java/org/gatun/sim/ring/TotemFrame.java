@@ -44,8 +44,6 @@ import org.gatun.engine.totem.RingId;
  */
 public record TotemFrame(MemorySegment bytes) {
     static final int PAYLOAD = 45;
-    /** Length of the shortest frame type, in bytes. */
-    public static final int MIN_LENGTH = 25;
 
     public static final int TOKEN = 0;
     public static final int MCAST = 1;
