@@ -11,7 +11,12 @@ import java.util.regex.Pattern;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.natives.abi.LinuxAbi;
 
-/** Reads the host's resource limits for this process at startup. Stateless and thread-safe. */
+/**
+ * Reads the host's resource limits for this process at startup. Stateless and thread-safe.
+ *
+ * <p>The JDK's {@code OperatingSystemMXBean} is no substitute: with cgroup v2, it ignores the limits of a group's
+ * ancestors, such as a systemd slice, and loading it delays the start.
+ */
 final class HostResourceLimits {
     /** File descriptors reserved for the engine itself: links, log files and files that it reads. */
     private static final int RESERVED_DESCRIPTORS = 128;
