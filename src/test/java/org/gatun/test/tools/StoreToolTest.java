@@ -93,6 +93,7 @@ class StoreToolTest {
             fails 3 revision gatun store put s --if-revision 0 $'a\\nb' other
             stop $dev
             dev s --directory data --quota=2G
+            grep -qzx -e -Xmx8192m /proc/$dev/cmdline
             gatun store get s big/1 | cmp - value
             gatun store get s big/2 --json | jq -r .value_base64 | base64 -d | cmp - value
             gatun store list s --json --values | jq -e '[.entries[] | .key, .value] == ["a\\nb", "-é", "big/1", null, "big/2", null]'

@@ -18,7 +18,11 @@ import org.gatun.tools.cli.ToolFailure;
 
 /** Base class of the tools that run servers until SIGTERM, SIGINT or SIGHUP. */
 abstract class ServerTool extends StoreTool {
-    /** The launcher {@code bin/gatun} parses the same syntax to size the heap. */
+    /** With this property, the launcher {@code bin/gatun} asks for the heap that the quota needs, in MiB. */
+    private static final String PRINT_HEAP = "gatun.printHeap";
+
+    private static final int HEAP_PER_QUOTA = 4;
+    private static final int MIB = 1 << 20;
     private static final Pattern SIZE =
             Pattern.compile("([1-9][0-9]{0,8})(?:([KMG])(?:iB)?)?", Pattern.CASE_INSENSITIVE);
 
@@ -76,6 +80,10 @@ abstract class ServerTool extends StoreTool {
 
     @Override
     final void perform() {
+        if (Boolean.getBoolean(PRINT_HEAP)) {
+            output().line(Long.toString(Math.ceilDiv(HEAP_PER_QUOTA * quotaBytes.orElse(0L), MIB)));
+            return;
+        }
         LineLog.install();
         final Thread main = Thread.currentThread();
         for (final int signal : new int[] {LinuxAbi.SIGTERM, LinuxAbi.SIGINT, LinuxAbi.SIGHUP}) {
