@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalEntry.Crash;
+import org.gatun.engine.journal.JournalEntry.Saved;
+import org.gatun.engine.journal.JournalEntry.Start;
 
 /**
  * What one node has recorded about rings, quorum, reloads, starts and exits. The same text is saved on disk, sent to
@@ -40,7 +42,7 @@ public record Journal(
                 names.put((int) Long.parseLong(name.group(1)), name.group(2));
             } else if (!part.isEmpty()) {
                 others++;
-                JournalEntry.parse(part).ifPresent(entries::add);
+                JournalCodec.parse(part).ifPresent(entries::add);
             }
         }
         return new Journal(
@@ -58,7 +60,7 @@ public record Journal(
         names.forEach((id, name) -> {
             if (text.length() < NAMES_MAX_LENGTH) {
                 text.append("name ").append(Integer.toUnsignedString(id)).append(' ');
-                text.append(JournalEntry.sanitize(name)).append(SEPARATOR);
+                text.append(JournalCodec.sanitize(name)).append(SEPARATOR);
             }
         });
         return text.toString();
@@ -69,7 +71,7 @@ public record Journal(
         return new Journal(
                 names,
                 entries.stream()
-                        .map(entry -> entry.kind() == Kind.SAVED ? entry.as(Kind.CRASH) : entry)
+                        .map(entry -> entry instanceof Saved ? new Crash(entry.stamp(), entry.interruption()) : entry)
                         .toList(),
                 conflicts,
                 unreadable);
@@ -78,8 +80,8 @@ public record Journal(
     /** Returns since when a node has not been a member, or empty if it is one. See {@link #noQuorumSince}. */
     public Optional<Instant> missingSince(final int nodeId) {
         return since(
-                JournalField.MEMBERS,
-                entry -> !entry.nodes(JournalField.MEMBERS).contains(nodeId));
+                entry -> !entry.membership().members().isEmpty(),
+                entry -> !entry.membership().members().contains(nodeId));
     }
 
     /**
@@ -87,26 +89,32 @@ public record Journal(
      * result precedes neither the engine's start nor a gap in the journal.
      */
     public Optional<Instant> noQuorumSince() {
-        return since(JournalField.QUORUM, entry -> entry.denies(JournalField.QUORUM));
+        return since(
+                entry -> entry.quorum().state().isKnown(),
+                entry -> entry.quorum().state() == VoteState.NO);
     }
 
     /** Returns since when the quorum device has not voted, or empty if it votes. See {@link #noQuorumSince}. */
     public Optional<Instant> noDeviceVoteSince() {
-        return since(JournalField.QUORUM, entry -> entry.denies(JournalField.DEVICE));
+        return since(
+                entry -> entry.quorum().state().isKnown(),
+                entry -> entry.quorum().device() == VoteState.NO);
     }
 
-    /** Returns the start of the last run of entries that have the problem, among those with the field. */
-    private Optional<Instant> since(final JournalField field, final Predicate<JournalEntry> hasProblem) {
+    /** Returns the start of the last run of entries that have the problem, among the relevant ones. */
+    private Optional<Instant> since(
+            final Predicate<JournalEntry> isRelevant, final Predicate<JournalEntry> hasProblem) {
         Instant since = null;
         for (final JournalEntry entry : entries.reversed()) {
-            if (entry.has(field)) {
+            if (isRelevant.test(entry)) {
                 if (!hasProblem.test(entry)) {
                     break;
                 }
-                final long ageMs = entries.getLast().msSince(entry) + entry.number(JournalField.STOPPED);
-                since = Instant.ofEpochMilli(entries.getLast().number(JournalField.AT) - ageMs);
+                final long ageMs =
+                        entries.getLast().msSince(entry) + entry.interruption().stoppedMs();
+                since = Instant.ofEpochMilli(entries.getLast().stamp().atMs() - ageMs);
             }
-            if (entry.kind() == Kind.START || entry.has(JournalField.GAP)) {
+            if (entry instanceof Start || entry.stamp().followsGap()) {
                 break;
             }
         }

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import org.gatun.engine.config.parser.FileErrorFormatter;
-import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalEntry.Saved;
 
 /**
  * The file {@code journal_NODEID}. It has a header and two slots, each with one line: the format, a CRC-32 of the rest,
@@ -79,7 +79,7 @@ public final class JournalFile {
         if (header.generation == 0 || header.generation > generation) {
             problem = "it is truncated or damaged, and its latest entries may be lost";
             // The lost generation may have recorded an exit.
-            entries.removeIf(entry -> entry.kind() == Kind.SAVED);
+            entries.removeIf(entry -> entry instanceof Saved);
         }
         return new Content(
                 new Journal(journal.names(), List.copyOf(entries), journal.conflicts(), journal.unreadable()), problem);

@@ -44,18 +44,13 @@ public record VoteCount(RingId ring, boolean isQuorate, int votes, int expected,
                 : String.join(" and ", changes);
     }
 
-    /** Returns a copy of the entry with this count. */
-    public JournalEntry addTo(final JournalEntry entry) {
-        return entry.with(JournalField.QUORUM, isQuorate ? VoteState.YES : VoteState.NO)
-                .with(JournalField.VOTES, votes)
-                .with(JournalField.EXPECTED, expected)
-                .with(JournalField.NEEDED, needed)
-                .with(
-                        JournalField.DEVICE,
-                        switch (device) {
-                            case NONE -> VoteState.UNKNOWN;
-                            case VOTING -> VoteState.YES;
-                            default -> VoteState.NO;
-                        });
+    /** Returns this count as an entry holds it, given whether the node had quorum before. */
+    public QuorumChange after(final VoteState was) {
+        final VoteState deviceVote = switch (device) {
+            case NONE -> VoteState.UNKNOWN;
+            case VOTING -> VoteState.YES;
+            default -> VoteState.NO;
+        };
+        return new QuorumChange(isQuorate ? VoteState.YES : VoteState.NO, was, votes, expected, needed, deviceVote);
     }
 }

@@ -6,6 +6,15 @@ public enum VoteState {
     NO,
     /** There is no quorum provider. */
     NONE,
-    /** The entry does not have the field. */
-    UNKNOWN
+    /** The entry does not say. */
+    UNKNOWN;
+
+    public boolean isKnown() {
+        return this != UNKNOWN;
+    }
+
+    /** Returns whether the quorum or vote is known to be present, or not to be needed. */
+    public boolean isSound() {
+        return this == YES || this == NONE;
+    }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.gatun.engine.config.model.KnetLink;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,7 +33,7 @@ class JournalFileTest {
 
     private String read() {
         final JournalFile.Content content = new JournalFile(directory, 1).read();
-        return content.journal().entries() + content.problem();
+        return content.journal().entries().stream().map(JournalCodec::format).toList() + content.problem();
     }
 
     @Test
@@ -113,11 +114,17 @@ class JournalFileTest {
         assertEquals("", content.problem());
         assertEquals(entries, content.journal().entries().size());
         assertEquals(
-                List.of("0:3 1:3"),
+                List.of(List.of(new KnetLink(3, 0), new KnetLink(3, 1))),
                 content.journal().entries().stream()
-                        .filter(entry -> entry.has(JournalField.MISSING))
-                        .map(entry -> entry.text(JournalField.DOWN_LINKS))
+                        .filter(entry -> entry.membership().hasMissing())
+                        .map(JournalEntry::downLinks)
                         .toList());
+    }
+
+    @Test
+    void shouldIgnoreAFieldOfAnotherKindButRejectAnInvalidRingId() throws IOException {
+        file.write("start; at 1; members 1 | start; ring one");
+        assertEquals("[start; at 1]1 of its entries cannot be read, and may be from a later release", read());
     }
 
     @Test

@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.Optional;
 import org.gatun.client.CsException;
 import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalField;
 import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.SurvivedGaps;
 import org.gatun.tools.check.TimeoutRecommendation;
@@ -119,7 +118,7 @@ public final class AdviseTool extends AdminTool {
                 .flatMap(journal -> journal.entries().stream())
                 .toList();
         recordedPauseMs = past.stream()
-                .mapToLong(entry -> entry.number(JournalField.PAUSE))
+                .mapToLong(entry -> entry.interruption().pauseMs())
                 .max()
                 .orElse(0);
         gaps = SurvivedGaps.collect(endpoint(), engine);

@@ -13,7 +13,8 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.model.ConfigSummary;
 import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalField;
+import org.gatun.engine.journal.JournalEntry.Formed;
+import org.gatun.engine.journal.JournalEntry.Stall;
 import org.gatun.engine.service.HealthReport;
 import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.totem.srp.stats.TokenGapTimer;
@@ -52,11 +53,11 @@ public record SurvivedGaps(long longestMs, long longestStallMs, long observedMs)
      */
     public static long recordedStallMs(final List<JournalEntry> entries) {
         return entries.stream()
-                .filter(entry -> entry.kind() == JournalEntry.Kind.STALL
-                        || (entry.kind() == JournalEntry.Kind.FORMED
-                                && entry.left().isEmpty()
-                                && !entry.has(JournalField.JOINED)))
-                .mapToLong(entry -> entry.number(JournalField.STOPPED))
+                .filter(entry -> entry instanceof Stall
+                        || (entry instanceof Formed
+                                && entry.membership().left().isEmpty()
+                                && !entry.membership().hasJoined()))
+                .mapToLong(entry -> entry.interruption().stoppedMs())
                 .max()
                 .orElse(0);
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.gatun.engine.journal.Journal;
 import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalField;
+import org.gatun.engine.journal.JournalEntry.Start;
 import org.gatun.engine.service.MemberReport;
 import org.gatun.tools.health.ClusterHealth;
 import org.gatun.tools.health.ClusterHealth.Problem;
@@ -56,13 +56,16 @@ public final class ProblemOnsets {
             case "node-missing" -> missing(journal(state), problem.nodes());
             case "no-quorum" -> {
                 final Journal journal = journal(state);
-                yield journal.noQuorumSince().map(at -> onset(journal, at, affirms(JournalField.QUORUM)));
+                yield journal.noQuorumSince()
+                        .map(at -> onset(
+                                journal, at, entry -> entry.quorum().state().isSound()));
             }
             case "qdevice-not-voting" -> {
                 final Journal journal = journal(state);
                 yield journal.noDeviceVoteSince()
                         .filter(_ -> problem.nodes().contains(state.localNodeId()))
-                        .map(at -> onset(journal, at, affirms(JournalField.DEVICE)));
+                        .map(at -> onset(
+                                journal, at, entry -> entry.quorum().device().isSound()));
             }
             default -> Optional.empty();
         };
@@ -80,7 +83,7 @@ public final class ProblemOnsets {
                         .map(at -> onset(
                                 journal,
                                 at,
-                                entry -> entry.nodes(JournalField.MEMBERS).contains(id))))
+                                entry -> entry.membership().members().contains(id))))
                 .toList();
         return onsets.stream()
                 .max(Comparator.comparing(Onset::at))
@@ -89,14 +92,11 @@ public final class ProblemOnsets {
                         new Onset(last.at(), last.isExact() && onsets.stream().allMatch(last::equals)));
     }
 
-    private static Predicate<JournalEntry> affirms(final JournalField field) {
-        return entry -> entry.has(field) && !entry.denies(field);
-    }
-
     /** A time is exact if the journal reaches back, without a restart or gap, to an entry without the problem. */
     private static Onset onset(final Journal journal, final Instant at, final Predicate<JournalEntry> isSound) {
         final boolean isExact = journal.entries().reversed().stream()
-                .filter(isSound.or(entry -> entry.kind() == JournalEntry.Kind.START || entry.has(JournalField.GAP)))
+                .filter(isSound.or(
+                        entry -> entry instanceof Start || entry.stamp().followsGap()))
                 .limit(1)
                 .anyMatch(isSound);
         return new Onset(at, isExact);

@@ -1,10 +1,5 @@
 package org.gatun.tools.status;
 
-import static org.gatun.engine.journal.JournalField.GAP;
-import static org.gatun.engine.journal.JournalField.MEMBERS;
-import static org.gatun.engine.journal.JournalField.QUORUM;
-import static org.gatun.engine.journal.JournalField.RING;
-
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,7 +10,9 @@ import java.util.Map;
 import org.gatun.client.CmapValue;
 import org.gatun.engine.journal.Journal;
 import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalEntry.Refusal;
+import org.gatun.engine.journal.JournalEntry.Reload;
+import org.gatun.engine.journal.JournalEntry.Start;
 import org.gatun.engine.service.MemberReport;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.EngineState;
@@ -93,15 +90,18 @@ public final class RecentChanges {
         List<Integer> members = List.of();
         boolean isQuorate = false;
         for (final JournalEntry entry : journal.entries()) {
-            if (entry.kind() == Kind.START || entry.has(GAP)) {
-                changes.removeIf(change -> !change.ring().equals(entry.text(RING)));
+            if (entry instanceof Start || entry.stamp().followsGap()) {
+                changes.removeIf(change -> !change.ring().equals(entry.stamp().ringText()));
                 members = changes.isEmpty() ? List.of() : members;
             }
-            members = entry.has(MEMBERS) ? entry.nodes(MEMBERS) : members;
-            isQuorate = entry.has(QUORUM) ? !entry.denies(QUORUM) : isQuorate && !members.isEmpty();
-            if (!members.isEmpty() && entry.kind() != Kind.RELOAD && entry.kind() != Kind.REFUSAL) {
+            members =
+                    !entry.membership().members().isEmpty() ? entry.membership().members() : members;
+            isQuorate = entry.quorum().state().isKnown()
+                    ? entry.quorum().state().isSound()
+                    : isQuorate && !members.isEmpty();
+            if (!members.isEmpty() && !(entry instanceof Reload) && !(entry instanceof Refusal)) {
                 for (final Timeline.Event event : timeline.eventsOf(entry)) {
-                    changes.add(new Change(entry.text(RING), event.at(), members, isQuorate, event.text()));
+                    changes.add(new Change(entry.stamp().ringText(), event.at(), members, isQuorate, event.text()));
                 }
             }
         }

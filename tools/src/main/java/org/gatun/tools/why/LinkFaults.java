@@ -1,10 +1,5 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.journal.JournalField.DEGRADED_LINKS;
-import static org.gatun.engine.journal.JournalField.DOWN_LINKS;
-import static org.gatun.engine.journal.JournalField.SILENT;
-import static org.gatun.engine.journal.JournalField.USED_LINKS;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,11 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.gatun.engine.journal.JournalEntry.Kind;
-import org.gatun.engine.journal.JournalField;
+import org.gatun.engine.config.model.KnetLink;
+import org.gatun.engine.journal.JournalEntry;
+import org.gatun.engine.journal.JournalEntry.Link;
 
 /**
  * Decides which links the entries of one occasion show to be faulty. A silent link alone is no evidence, because its peer may
@@ -55,29 +52,35 @@ final class LinkFaults {
     LinkFaults(final List<Observation> reports, final List<Integer> paused, final Set<Path> known) {
         this.reports = reports;
         final Predicate<Path> wasPaused = path -> paused.contains(path.from) || paused.contains(path.to);
-        silent = new HashSet<>(paths(reports, DOWN_LINKS));
+        silent = new HashSet<>(paths(reports, JournalEntry::downLinks));
         silent.removeIf(wasPaused);
-        used = paths(reports, USED_LINKS);
+        used = paths(reports, entry -> entry.links().used());
         for (final Path path : silent) {
             if (silent.contains(path.reversed()) || !alternativesTo(path).isEmpty()) {
                 down.add(path.undirected());
             }
         }
-        paths(reports, DEGRADED_LINKS).forEach(path -> faulty.add(path.undirected()));
+        paths(reports, entry -> entry.links().degraded()).forEach(path -> faulty.add(path.undirected()));
         faulty.removeIf(wasPaused.or(known::contains));
         faulty.addAll(down);
     }
 
     /** Returns the earliest time at which the change of an entry about links may have happened. */
     static long onsetMs(final Observation change) {
-        return change.orderMs - Math.max(0, change.entry.number(SILENT));
+        return change.orderMs - Math.max(0, change.entry.links().silentMs());
     }
 
-    static Set<Path> paths(final List<Observation> reports, final JournalField field) {
+    static Set<Path> paths(final List<Observation> reports, final Function<JournalEntry, List<KnetLink>> links) {
         return reports.stream()
                 .flatMap(one ->
-                        one.entry.links(field).stream().map(link -> new Path(link.link(), one.node, link.nodeId())))
+                        links.apply(one.entry).stream().map(link -> new Path(link.link(), one.node, link.nodeId())))
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns the paths that an entry reports as down or degraded. */
+    static Stream<Path> failedPaths(final Observation one) {
+        return Stream.concat(one.entry.downLinks().stream(), one.entry.links().degraded().stream())
+                .map(link -> new Path(link.link(), one.node, link.nodeId()));
     }
 
     /** Returns the numbers of the other links to the same peer that were in use, and never silent. */
@@ -109,8 +112,8 @@ final class LinkFaults {
     /** Counts the flaps by the end that has recorded the most. A stall repeats what the entries about links say. */
     private String wasDown(final List<Path> same) {
         final List<Path> reported = reports.stream()
-                .filter(one -> one.is(Kind.LINK))
-                .flatMap(one -> paths(List.of(one), DOWN_LINKS).stream())
+                .filter(one -> one.is(Link.class))
+                .flatMap(one -> paths(List.of(one), JournalEntry::downLinks).stream())
                 .filter(path -> same.contains(path.undirected()))
                 .toList();
         final int times = reported.stream()
@@ -123,9 +126,7 @@ final class LinkFaults {
     /** Returns the first entry that shows one of the faults, if there are any. */
     Optional<Observation> firstReport() {
         return reports.stream()
-                .filter(one -> Stream.of(DOWN_LINKS, DEGRADED_LINKS)
-                        .flatMap(field -> paths(List.of(one), field).stream())
-                        .anyMatch(path -> faulty.contains(path.undirected())))
+                .filter(one -> failedPaths(one).anyMatch(path -> faulty.contains(path.undirected())))
                 .findFirst();
     }
 

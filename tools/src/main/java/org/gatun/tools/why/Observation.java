@@ -1,22 +1,5 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.journal.JournalField.AT;
-import static org.gatun.engine.journal.JournalField.BEFORE;
-import static org.gatun.engine.journal.JournalField.DEVICE;
-import static org.gatun.engine.journal.JournalField.EXPECTED;
-import static org.gatun.engine.journal.JournalField.GAP;
-import static org.gatun.engine.journal.JournalField.JOINED;
-import static org.gatun.engine.journal.JournalField.LAGGING;
-import static org.gatun.engine.journal.JournalField.MEMBERS;
-import static org.gatun.engine.journal.JournalField.MISSING;
-import static org.gatun.engine.journal.JournalField.NEEDED;
-import static org.gatun.engine.journal.JournalField.PAUSE;
-import static org.gatun.engine.journal.JournalField.QUORUM;
-import static org.gatun.engine.journal.JournalField.RING;
-import static org.gatun.engine.journal.JournalField.STOPPED;
-import static org.gatun.engine.journal.JournalField.VOTES;
-import static org.gatun.engine.journal.JournalField.WAS;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,10 +9,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.gatun.engine.journal.Interruption;
 import org.gatun.engine.journal.Journal;
 import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalEntry.Crash;
+import org.gatun.engine.journal.JournalEntry.Formed;
+import org.gatun.engine.journal.JournalEntry.Link;
+import org.gatun.engine.journal.JournalEntry.Now;
+import org.gatun.engine.journal.JournalEntry.Stall;
+import org.gatun.engine.journal.JournalEntry.Start;
+import org.gatun.engine.journal.MembershipChange;
+import org.gatun.engine.journal.QuorumChange;
 import org.gatun.engine.journal.VoteState;
+import org.gatun.engine.totem.RingId;
 
 /**
  * An entry in the context of its journal. Clocks may differ and be stepped, so journals are aligned at the rings that
@@ -38,16 +30,24 @@ import org.gatun.engine.journal.VoteState;
 final class Observation {
     private static final long MS_PER_S = 1000;
 
+    /** Identifies a ring. Its id does not, because ids repeat if all nodes lose their state. */
+    record Ring(RingId id, int laterRingsWithId) {
+        static final Ring NONE = new Ring(RingId.NONE, 0);
+    }
+
     final int node;
     final JournalEntry entry;
+    final MembershipChange membership;
+    final Interruption interruption;
+    final QuorumChange quorum;
     /** The neighbours in the journal. Entries about links are skipped, and have none. */
     Observation previous;
 
     Observation next;
-    /** The entry's ring id, made unique: ring ids repeat if all nodes lose their state. */
-    String ring;
-    /** The same for the ring that a new ring has replaced. Equal to {@link #ring} in other entries. */
-    String oldRing;
+    /** The entry's ring. */
+    Ring ring;
+    /** The ring that a new ring has replaced. Equal to {@link #ring} in other entries. */
+    Ring oldRing;
     /** The time on a scale that is common to all journals and is never stepped. */
     long orderMs;
     /** The time since the epoch, by the clock of the first journal if the two can be aligned. */
@@ -64,16 +64,19 @@ final class Observation {
     private Observation(final int node, final JournalEntry entry) {
         this.node = node;
         this.entry = entry;
+        membership = entry.membership();
+        interruption = entry.interruption();
+        quorum = entry.quorum();
     }
 
     /** Returns all entries, one journal after the other, aligned with the first. */
     static List<Observation> of(final Map<Integer, Journal> journals) {
         final List<Observation> all = new ArrayList<>();
-        final Map<String, Observation> anchors = new HashMap<>();
+        final Map<Ring, Observation> anchors = new HashMap<>();
         journals.forEach((node, journal) -> {
             final List<Observation> own = link(node, journal.entries());
             final List<Observation> rings = own.stream()
-                    .filter(one -> one.is(Kind.FORMED) && one.entry.has(QUORUM))
+                    .filter(one -> one.is(Formed.class) && one.quorum.state().isKnown())
                     .toList();
             final List<Observation> shared =
                     rings.stream().filter(one -> anchors.containsKey(one.ring)).toList();
@@ -91,13 +94,13 @@ final class Observation {
         boolean hasGap = false;
         for (final JournalEntry entry : entries) {
             final Observation one = new Observation(node, entry);
-            one.elapsedMs = entry.number(AT);
+            one.elapsedMs = entry.stamp().atMs();
             if (!own.isEmpty()) {
                 one.elapsedMs = own.getLast().elapsedMs + entry.msSince(own.getLast().entry);
-                one.run = own.getLast().run + (one.is(Kind.START) ? 1 : 0);
+                one.run = own.getLast().run + (one.is(Start.class) ? 1 : 0);
             }
-            hasGap |= entry.has(GAP);
-            if (!one.is(Kind.LINK)) {
+            hasGap |= entry.stamp().followsGap();
+            if (!one.is(Link.class)) {
                 one.follow(previous);
                 one.followsGap = hasGap;
                 hasGap = false;
@@ -105,14 +108,14 @@ final class Observation {
             }
             own.add(one);
         }
-        final Map<String, String> reuses = new HashMap<>();
+        final Map<RingId, Integer> laterRings = new HashMap<>();
         for (final Observation one : own.reversed()) {
-            final String id = one.entry.text(RING);
-            final String oldId = one.is(Kind.FORMED) ? one.entry.text(BEFORE) : id;
-            one.ring = id + reuses.getOrDefault(id, "");
-            one.oldRing = oldId + reuses.getOrDefault(oldId, "");
-            if (one.is(Kind.FORMED)) {
-                reuses.merge(id, "'", String::concat);
+            final RingId id = one.entry.stamp().ring();
+            final RingId oldId = one.is(Formed.class) ? one.membership.before() : id;
+            one.ring = new Ring(id, laterRings.getOrDefault(id, 0));
+            one.oldRing = new Ring(oldId, laterRings.getOrDefault(oldId, 0));
+            if (one.is(Formed.class)) {
+                laterRings.merge(id, 1, Integer::sum);
             }
         }
         return own;
@@ -125,9 +128,9 @@ final class Observation {
         }
     }
 
-    private void align(final List<Observation> shared, final Map<String, Observation> anchors) {
+    private void align(final List<Observation> shared, final Map<Ring, Observation> anchors) {
         orderMs = elapsedMs;
-        clockMs = entry.number(AT);
+        clockMs = entry.stamp().atMs();
         shared.stream()
                 .min(Comparator.comparing((final Observation one) -> one.run != run)
                         .thenComparingLong(one -> Math.abs(msSince(one))))
@@ -139,7 +142,7 @@ final class Observation {
 
     /** Returns whether this is a crash at any time before the next start, or before now if there is none. */
     boolean isUndated() {
-        return is(Kind.CRASH) && !entry.has(STOPPED);
+        return is(Crash.class) && !interruption.hasStopped();
     }
 
     private void moveToLatestTime() {
@@ -150,8 +153,8 @@ final class Observation {
         }
     }
 
-    boolean is(final Kind kind) {
-        return entry.kind() == kind;
+    boolean is(final Class<? extends JournalEntry> kind) {
+        return kind.isInstance(entry);
     }
 
     /** Returns the time since another entry of the same journal. */
@@ -161,35 +164,35 @@ final class Observation {
 
     /** Returns whether this is a pause after which service did not resume: the node has only read a queued token. */
     boolean isPrelude() {
-        return is(Kind.STALL)
-                && entry.has(PAUSE)
+        return is(Stall.class)
+                && interruption.hasPaused()
                 && next != null
-                && next.entry.has(MISSING)
-                && next.msSince(this) - next.entry.number(STOPPED) < MS_PER_S;
+                && next.membership.hasMissing()
+                && next.msSince(this) - next.interruption.stoppedMs() < MS_PER_S;
     }
 
     /** Returns how long the ring had not worked at the time of this entry. */
     long stoppedMs() {
         return previous != null && previous.isPrelude()
                 ? msSince(previous) + previous.stoppedMs()
-                : entry.number(STOPPED);
+                : interruption.stoppedMs();
     }
 
     /** Returns the nodes that moved to a new ring together with this one. For other entries, that is only itself. */
     Set<Integer> survivors() {
-        final Set<Integer> nodes = new HashSet<>(entry.nodes(MEMBERS));
-        entry.nodes(JOINED).forEach(nodes::remove);
+        final Set<Integer> nodes = new HashSet<>(membership.members());
+        membership.joined().forEach(nodes::remove);
         nodes.add(node);
         return nodes;
     }
 
     /** Returns a new list of the members of this entry's ring if that is known to have had quorum, or else an empty one. */
     List<Integer> quorateMembers() {
-        VoteState quorum = VoteState.UNKNOWN;
+        VoteState last = VoteState.UNKNOWN;
         for (Observation one = previous; one != null && one.ring.equals(ring); one = one.previous) {
-            quorum = quorum == VoteState.UNKNOWN ? one.entry.state(QUORUM) : quorum;
-            if (one.is(Kind.FORMED) && quorum == VoteState.YES) {
-                return one.entry.nodes(MEMBERS);
+            last = last.isKnown() ? last : one.quorum.state();
+            if (one.is(Formed.class) && last == VoteState.YES) {
+                return new ArrayList<>(one.membership.members());
             }
         }
         return new ArrayList<>();
@@ -197,7 +200,7 @@ final class Observation {
 
     /** Returns whether the entry proves service: a synchronised ring, with quorum if there is a provider. */
     boolean serves() {
-        return entry.has(QUORUM) && !entry.denies(QUORUM);
+        return quorum.state().isSound();
     }
 
     /** Returns the first entry from this one on that {@link #serves}, or else the last before a gap or the end. */
@@ -213,27 +216,29 @@ final class Observation {
     String downtime() {
         final Observation end = recovery();
         final String time = duration(stoppedMs() + end.msSince(this));
-        if (serves() && !survivors().containsAll(entry.nodes(LAGGING))) {
+        if (serves() && interruption.lagging() != 0 && !survivors().contains(interruption.lagging())) {
             // While another member lacks a message, this side delivers for as long as flow control allows.
             return "at most " + time;
         }
-        return end.serves() ? time : end.is(Kind.NOW) ? time + " so far" : "at least " + time;
+        return end.serves() ? time : end.is(Now.class) ? time + " so far" : "at least " + time;
     }
 
     /** Returns text such as {@code 2 of 3 votes, 2 needed}. */
     String votes() {
-        if (!entry.has(EXPECTED)) {
-            return entry.has(QUORUM) ? "no quorum provider" : "not synchronised";
+        if (quorum.expected() == 0) {
+            return quorum.state().isKnown() ? "no quorum provider" : "not synchronised";
         }
-        return entry.number(VOTES) + " of " + entry.number(EXPECTED) + " votes"
-                + (!entry.has(DEVICE) ? "" : (entry.denies(DEVICE) ? " without" : " with") + " the quorum device")
-                + ", " + entry.number(NEEDED) + " needed";
+        return quorum.votes() + " of " + quorum.expected() + " votes"
+                + (!quorum.device().isKnown()
+                        ? ""
+                        : (quorum.device() == VoteState.NO ? " without" : " with") + " the quorum device")
+                + ", " + quorum.needed() + " needed";
     }
 
     /** Returns what happened to the quorum, as in {@code kept quorum}. */
     String quorumChange() {
-        final boolean had = entry.affirms(WAS);
-        return switch (entry.state(QUORUM)) {
+        final boolean had = quorum.was() == VoteState.YES;
+        return switch (quorum.state()) {
             case YES -> had ? "kept quorum" : "gained quorum";
             case NO -> had ? "lost quorum" : "had no quorum";
             case NONE -> "went on without a quorum provider";
@@ -243,9 +248,9 @@ final class Observation {
 
     /** Describes a new ring with node ids, as the log does. */
     String ringDetail() {
-        return "Ring " + entry.text(RING) + ": "
-                + (entry.left().isEmpty() ? "" : NodeIdFormat.named(entry.left()) + " left; ")
-                + "members " + NodeIdFormat.ids(entry.nodes(MEMBERS)) + "; " + votes() + '.';
+        return "Ring " + entry.stamp().ringText() + ": "
+                + (membership.left().isEmpty() ? "" : NodeIdFormat.named(membership.left()) + " left; ")
+                + "members " + NodeIdFormat.ids(membership.members()) + "; " + votes() + '.';
     }
 
     static String duration(final long ms) {

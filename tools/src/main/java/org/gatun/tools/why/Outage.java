@@ -1,18 +1,5 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.journal.JournalField.DEVICE;
-import static org.gatun.engine.journal.JournalField.EXPECTED;
-import static org.gatun.engine.journal.JournalField.JOINED;
-import static org.gatun.engine.journal.JournalField.LAGGING;
-import static org.gatun.engine.journal.JournalField.MEMBERS;
-import static org.gatun.engine.journal.JournalField.MISSING;
-import static org.gatun.engine.journal.JournalField.NEEDED;
-import static org.gatun.engine.journal.JournalField.QUORUM;
-import static org.gatun.engine.journal.JournalField.STOPPED;
-import static org.gatun.engine.journal.JournalField.TEXT;
-import static org.gatun.engine.journal.JournalField.TOKEN;
-import static org.gatun.engine.journal.JournalField.WAS;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,7 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalEntry.Crash;
+import org.gatun.engine.journal.JournalEntry.Formed;
+import org.gatun.engine.journal.JournalEntry.Now;
+import org.gatun.engine.journal.JournalEntry.PeerExit;
+import org.gatun.engine.journal.VoteState;
 
 /**
  * Describes the end of one ring from its {@link OutageEvidence}: what failed, who kept quorum, and how long service stopped.
@@ -66,24 +57,25 @@ final class Outage {
     /** Explains a ring after which no node with a journal has formed another. */
     private String withoutNewRing() {
         involved.addAll(Timeline.nodes(reports));
-        if (first.entry.has(STOPPED)) {
-            final List<Integer> stalled = Timeline.nodes(evidence.select(one -> one.entry.has(STOPPED)));
-            final boolean hasRing =
-                    first.previous != null && first.previous.is(Kind.FORMED) && !first.previous.entry.has(QUORUM);
+        if (first.interruption.hasStopped()) {
+            final List<Integer> stalled = Timeline.nodes(evidence.select(one -> one.interruption.hasStopped()));
+            final boolean hasRing = first.previous != null
+                    && first.previous.is(Formed.class)
+                    && !first.previous.quorum.state().isKnown();
             involved.addAll(Symptoms.lagging(reports));
             return (hasRing
                             ? "synchronisation did not finish on " + names.of(stalled)
                             : Symptoms.lagClause(reports, names)
                                     .orElse("the token stopped reaching " + names.of(stalled)))
                     + "; no new ring "
-                    + (first.is(Kind.NOW) ? "has decided on quorum yet" : "decided on quorum there")
+                    + (first.is(Now.class) ? "has decided on quorum yet" : "decided on quorum there")
                     + "; service stopped for " + first.downtime() + Symptoms.onLagging(reports, names);
         }
         final List<String> clauses = new ArrayList<>();
         Timeline.group(reports, Outage::exit)
                 .forEach((text, same) -> clauses.add(
                         names.of(same.stream().map(OutageEvidence::subject).toList()) + ' ' + text + period(same)));
-        final boolean isBack = !first.isUndated() && !first.is(Kind.PEER_EXIT) && first.next != null;
+        final boolean isBack = !first.isUndated() && !first.is(PeerExit.class) && first.next != null;
         final List<Integer> others = first.quorateMembers();
         final boolean hadQuorum =
                 others.removeAll(reports.stream().map(OutageEvidence::subject).toList());
@@ -127,17 +119,17 @@ final class Outage {
     }
 
     private static String exit(final Observation one) {
-        return one.is(Kind.CRASH)
+        return one.is(Crash.class)
                 ? "stopped without a recorded exit (crash, kill or reset)"
-                : "exited (" + one.entry.text(TEXT) + ')';
+                : "exited (" + one.entry.text() + ')';
     }
 
     private String cause() {
-        final Map<String, List<Integer>> departures = Timeline.group(first.entry.left(), this::departure);
+        final Map<String, List<Integer>> departures = Timeline.group(first.membership.left(), this::departure);
         final List<Integer> lost = departures.remove("");
         final List<String> clauses = new ArrayList<>();
         departures.forEach((text, nodes) -> clauses.add(names.of(nodes) + ' ' + text));
-        involved.addAll(first.entry.left());
+        involved.addAll(first.membership.left());
         if (lost != null || clauses.isEmpty()) {
             clauses.addAll(Symptoms.ownFaults(sides.getFirst(), names));
             sides.getFirst().stream()
@@ -148,7 +140,7 @@ final class Outage {
             final boolean allRan = lost.stream().allMatch(evidence::keptRunning);
             // If each node was left alone without quorum, none of them is the one that was lost.
             final List<Integer> alone = Timeline.nodes(evidence.select(
-                    one -> one.entry.denies(QUORUM) && one.survivors().size() == 1));
+                    one -> one.quorum.state() == VoteState.NO && one.survivors().size() == 1));
             final boolean isMutual = alone.contains(first.node) && alone.containsAll(lost) && clauses.isEmpty();
             clauses.add("contact was lost " + (isMutual ? "between " + names.of(alone) : "with " + names.of(lost))
                     + (allRan
@@ -156,21 +148,21 @@ final class Outage {
                             : clauses.isEmpty() ? " (host, engine or network failure)" : ""));
             final List<Integer> unknown =
                     lost.stream().filter(node -> !evidence.keptRunning(node)).toList();
-            final boolean allowsTwoQuorums = 2 * first.entry.number(NEEDED) <= first.entry.number(EXPECTED);
-            if (!unknown.isEmpty() && first.entry.has(EXPECTED) && (!first.serves() || allowsTwoQuorums)) {
+            final boolean allowsTwoQuorums = 2 * first.quorum.needed() <= first.quorum.expected();
+            if (!unknown.isEmpty() && first.quorum.expected() != 0 && (!first.serves() || allowsTwoQuorums)) {
                 details.add("No journal shows whether " + names.of(unknown) + " had quorum.");
             }
-        } else if (first.entry.left().isEmpty()) {
+        } else if (first.membership.left().isEmpty()) {
             links.clause(names).ifPresent(clauses::addFirst);
             if (clauses.isEmpty()) {
                 Symptoms.lagClause(reports, names).ifPresent(clauses::add);
             }
-            if (reports.stream().anyMatch(one -> one.entry.has(TOKEN))) {
+            if (reports.stream().anyMatch(one -> one.interruption.hasLostToken())) {
                 clauses.add("the token was lost");
             }
             clauses.add(
-                    first.entry.has(JOINED)
-                            ? names.of(first.entry.nodes(JOINED)) + " joined"
+                    first.membership.hasJoined()
+                            ? names.of(first.membership.joined()) + " joined"
                             : "the same nodes formed a new ring");
         }
         return HostNames.and(clauses);
@@ -195,19 +187,20 @@ final class Outage {
         for (final List<Observation> side : sides) {
             final Observation one = side.getFirst();
             // Each node has its own connection to the arbiter.
-            final Collection<Integer> nodes = one.entry.has(DEVICE) ? Timeline.nodes(side) : one.survivors();
+            final Collection<Integer> nodes = one.quorum.device().isKnown() ? Timeline.nodes(side) : one.survivors();
             final boolean wasExcluded =
-                    OutageEvidence.isReunited(one) && one.serves() && (one != first || one.entry.has(MISSING));
+                    OutageEvidence.isReunited(one) && one.serves() && (one != first || one.membership.hasMissing());
             if (!wasExcluded || one == first) {
                 quorum.computeIfAbsent(
-                                wasExcluded && one.entry.has(EXPECTED)
+                                wasExcluded && one.quorum.expected() != 0
                                         ? "had quorum when they met again"
                                         : one.quorumChange()
-                                                + (one.entry.denies(QUORUM) && one.entry.denies(DEVICE)
+                                                + (one.quorum.state() == VoteState.NO
+                                                                && one.quorum.device() == VoteState.NO
                                                         ? " (no vote from the quorum device)"
                                                         : ""),
                                 _ -> new ArrayList<>())
-                        .addAll(wasExcluded ? one.entry.nodes(MEMBERS) : nodes);
+                        .addAll(wasExcluded ? one.membership.members() : nodes);
             }
             if (!one.serves() || wasExcluded) {
                 involved.addAll(nodes);
@@ -219,14 +212,14 @@ final class Outage {
                         .collect(Collectors.joining(", "))
                 + (sides.stream()
                                 .map(List::getFirst)
-                                .filter(one -> one.entry.affirms(QUORUM) && !OutageEvidence.isReunited(one))
+                                .filter(one -> one.quorum.state() == VoteState.YES && !OutageEvidence.isReunited(one))
                                 .anyMatch(one ->
-                                        Collections.disjoint(one.entry.nodes(MEMBERS), first.entry.nodes(MEMBERS)))
+                                        Collections.disjoint(one.membership.members(), first.membership.members()))
                         ? " in separate rings"
                         : "");
-        if (first.entry.denies(WAS) && !first.serves()) {
+        if (first.quorum.was() == VoteState.NO && !first.serves()) {
             return who + "; service was already stopped";
         }
-        return who + downtime(losers, !first.serves() && first.entry.has(MISSING));
+        return who + downtime(losers, !first.serves() && first.membership.hasMissing());
     }
 }

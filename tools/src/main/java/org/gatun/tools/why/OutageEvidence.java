@@ -1,26 +1,18 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.journal.JournalField.ANNOUNCED;
-import static org.gatun.engine.journal.JournalField.EXITED;
-import static org.gatun.engine.journal.JournalField.FAILED_TO_RECEIVE;
-import static org.gatun.engine.journal.JournalField.JOINED;
-import static org.gatun.engine.journal.JournalField.LAGGING;
-import static org.gatun.engine.journal.JournalField.MEMBERS;
-import static org.gatun.engine.journal.JournalField.NODE;
-import static org.gatun.engine.journal.JournalField.PAUSE;
-import static org.gatun.engine.journal.JournalField.QUORUM;
-import static org.gatun.engine.journal.JournalField.STOPPED;
-import static org.gatun.engine.journal.JournalField.TOKEN;
-import static org.gatun.engine.journal.JournalField.WAS;
-
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalEntry.Kind;
-import org.gatun.engine.journal.JournalField;
+import org.gatun.engine.journal.JournalEntry.Crash;
+import org.gatun.engine.journal.JournalEntry.Exit;
+import org.gatun.engine.journal.JournalEntry.Formed;
+import org.gatun.engine.journal.JournalEntry.Now;
+import org.gatun.engine.journal.JournalEntry.PeerExit;
+import org.gatun.engine.journal.JournalEntry.Saved;
+import org.gatun.engine.journal.MembershipChange;
 
 /**
  * Decides what ended one ring. Every member that has a journal reports how the ring ended for it. Of the others, only what
@@ -51,7 +43,8 @@ final class OutageEvidence {
     OutageEvidence(final List<Observation> reports) {
         this.reports = reports;
         sides = Timeline.group(
-                        select(one -> one.is(Kind.FORMED)), one -> one.ring + one.survivors() + one.quorumChange())
+                        select(one -> one.is(Formed.class)),
+                        one -> List.of(one.ring, one.survivors(), one.quorumChange()))
                 .values()
                 .stream()
                 .sorted(Comparator.comparing(
@@ -64,15 +57,14 @@ final class OutageEvidence {
 
     /** Returns whether an entry says that its ring ended, or stopped working, other than by a mere arrival. */
     static boolean endsRing(final Observation one) {
-        final JournalEntry entry = one.entry;
-        return switch (entry.kind()) {
-            case FORMED ->
-                !entry.left().isEmpty()
-                        || entry.has(TOKEN)
-                        || !entry.has(JOINED)
-                        || (entry.affirms(WAS) && entry.denies(QUORUM));
-            case EXIT, CRASH, PEER_EXIT -> true;
-            case NOW, SAVED -> entry.has(STOPPED);
+        return switch (one.entry) {
+            case Formed _ ->
+                !one.membership.left().isEmpty()
+                        || one.interruption.hasLostToken()
+                        || !one.membership.hasJoined()
+                        || one.quorum.isLoss();
+            case Exit _, Crash _, PeerExit _ -> true;
+            case Now _, Saved _ -> one.interruption.hasStopped();
             default -> false;
         };
     }
@@ -82,10 +74,10 @@ final class OutageEvidence {
      * majority that was waiting for one of them has had the token throughout.
      */
     static boolean isReunited(final Observation one) {
-        final List<Integer> left = one.entry.left();
+        final List<Integer> left = one.membership.left();
         return !left.isEmpty()
-                && one.entry.nodes(MEMBERS).containsAll(left)
-                && !(one.entry.has(LAGGING) && one.survivors().size() > left.size());
+                && one.membership.members().containsAll(left)
+                && !(one.interruption.lagging() != 0 && one.survivors().size() > left.size());
     }
 
     List<Observation> select(final Predicate<Observation> test) {
@@ -97,7 +89,7 @@ final class OutageEvidence {
         return sides.isEmpty()
                 ? Collections.min(
                         reports,
-                        Comparator.comparing((final Observation one) -> !one.entry.has(STOPPED))
+                        Comparator.comparing((final Observation one) -> !one.interruption.hasStopped())
                                 .thenComparing(Observation::isUndated)
                                 .thenComparingLong(one -> one.isUndated() ? one.orderMs : 0)
                                 .thenComparing(one -> !one.recovery().serves())
@@ -107,54 +99,59 @@ final class OutageEvidence {
     }
 
     static int subject(final Observation one) {
-        return one.entry.has(NODE) ? one.entry.nodes(NODE).getFirst() : one.node;
+        return one.entry.node().orElse(one.node);
     }
 
     boolean keptRunning(final int node) {
         return reports.stream()
-                .anyMatch(one -> one.survivors().contains(node) && (one.is(Kind.FORMED) || one.entry.has(STOPPED)));
+                .anyMatch(one ->
+                        one.survivors().contains(node) && (one.is(Formed.class) || one.interruption.hasStopped()));
     }
 
     /** Returns the exits and crashes that are not why a node left. Without a new ring, each is a cause unless the ring stalled. */
     List<Observation> laterExits() {
         final Observation first = first();
-        if (sides.isEmpty() && !first.entry.has(STOPPED)) {
+        if (sides.isEmpty() && !first.interruption.hasStopped()) {
             return List.of();
         }
         return select(one -> isExit(one)
-                && !(first.entry.left().contains(subject(one))
+                && !(first.membership.left().contains(subject(one))
                         && exitOf(subject(one)).isPresent()));
     }
 
     private static boolean isExit(final Observation one) {
-        return one.is(Kind.EXIT) || one.is(Kind.CRASH);
+        return one.is(Exit.class) || one.is(Crash.class);
     }
 
-    private boolean isListed(final int node, final JournalField field) {
-        return reports.stream().anyMatch(one -> one.entry.nodes(field).contains(node));
+    private boolean isListed(final int node, final Function<MembershipChange, List<Integer>> list) {
+        return reports.stream().anyMatch(one -> list.apply(one.membership).contains(node));
     }
 
     /** Returns the exit with which a node left. One after the node had lost the token is a consequence. */
     private Optional<Observation> exitOf(final int node) {
-        final boolean isCause = isListed(node, ANNOUNCED) || isListed(node, EXITED) || !keptRunning(node);
-        return select(one -> isCause && subject(one) == node && (isExit(one) || one.is(Kind.PEER_EXIT))).stream()
-                .min(Comparator.comparing(one -> one.entry.kind()));
+        final boolean isCause = isListed(node, MembershipChange::announced)
+                || isListed(node, MembershipChange::exited)
+                || !keptRunning(node);
+        return select(one -> isCause && subject(one) == node && (isExit(one) || one.is(PeerExit.class))).stream()
+                .min(Comparator.comparing((final Observation one) -> one.is(Crash.class))
+                        .thenComparing(one -> one.is(PeerExit.class)));
     }
 
     /** Returns the best evidence of why a node left. */
     Departure departureOf(final int node) {
         final Optional<Observation> exit = exitOf(node);
         final List<Observation> own = select(one -> subject(one) == node);
-        if (exit.isPresent() && !exit.get().is(Kind.CRASH)) {
+        if (exit.isPresent() && !exit.get().is(Crash.class)) {
             return new Departure(Reason.OWN_EXIT, exit.get());
-        } else if (isListed(node, ANNOUNCED)) {
+        } else if (isListed(node, MembershipChange::announced)) {
             return new Departure(Reason.LEAVE_MESSAGE, null);
-        } else if (isListed(node, EXITED)) {
+        } else if (isListed(node, MembershipChange::exited)) {
             return new Departure(Reason.EXIT_NOTICE, null);
         } else if (exit.isPresent()) {
             return new Departure(Reason.OWN_EXIT, exit.get());
         } else if (!own.isEmpty()
-                && (own.getFirst().entry.has(PAUSE) || own.getFirst().entry.has(FAILED_TO_RECEIVE))) {
+                && (own.getFirst().interruption.hasPaused()
+                        || own.getFirst().interruption.failedToReceive())) {
             return new Departure(Reason.OWN_FAULT, own.getFirst());
         }
         return new Departure(Symptoms.lagging(reports).contains(node) ? Reason.LAGGING : Reason.UNKNOWN, null);

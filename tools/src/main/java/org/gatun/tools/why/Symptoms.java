@@ -1,12 +1,5 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.journal.JournalField.DOWN_LINKS;
-import static org.gatun.engine.journal.JournalField.FAILED_TO_RECEIVE;
-import static org.gatun.engine.journal.JournalField.LAGGING;
-import static org.gatun.engine.journal.JournalField.MISSING;
-import static org.gatun.engine.journal.JournalField.MISSING_LINKS;
-import static org.gatun.engine.journal.JournalField.PAUSE;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +7,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.model.KnetLink;
-import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalEntry.Formed;
+import org.gatun.engine.journal.JournalEntry.Stall;
 
 /** Describes what nodes noticed while service was stopped, with or without a new ring. Stateless. */
 final class Symptoms {
@@ -24,15 +18,16 @@ final class Symptoms {
 
     /** Returns the fault that a node has found in itself, or an empty string. */
     static String ownFault(final Observation one) {
-        return one.entry.has(PAUSE)
-                ? "paused for " + Observation.duration(one.entry.number(PAUSE))
-                : one.entry.has(FAILED_TO_RECEIVE) ? NOT_RECEIVED + " that the other nodes received" : "";
+        return one.interruption.hasPaused()
+                ? "paused for " + Observation.duration(one.interruption.pauseMs())
+                : one.interruption.failedToReceive() ? NOT_RECEIVED + " that the other nodes received" : "";
     }
 
     /** Returns the members that lacked a message while the token kept rotating, by the reports of other nodes. */
     static List<Integer> lagging(final List<Observation> reports) {
         return reports.stream()
-                .flatMap(one -> one.entry.nodes(LAGGING).stream().filter(node -> node != one.node))
+                .filter(one -> one.interruption.lagging() != 0 && one.interruption.lagging() != one.node)
+                .map(one -> one.interruption.lagging())
                 .toList();
     }
 
@@ -56,23 +51,24 @@ final class Symptoms {
     static List<String> details(final List<Observation> reports, final HostNames names) {
         final List<String> all = ownFaults(
                 reports.stream()
-                        .filter(one -> !one.is(Kind.FORMED) && !one.is(Kind.STALL))
+                        .filter(one -> !one.is(Formed.class) && !one.is(Stall.class))
                         .toList(),
                 names);
         // A paused node finds all pings overdue, and the links of a node that has exited are no news.
         all.addAll(clauses(
                 reports,
                 names,
-                one -> one.entry.has(DOWN_LINKS)
-                                && !one.entry.has(PAUSE)
-                                && (one.entry.has(MISSING) || one.entry.left().isEmpty())
-                        ? "found " + describe(one.entry.links(DOWN_LINKS)) + " down"
+                one -> !one.entry.downLinks().isEmpty()
+                                && !one.interruption.hasPaused()
+                                && (one.membership.hasMissing()
+                                        || one.membership.left().isEmpty())
+                        ? "found " + describe(one.entry.downLinks()) + " down"
                         : ""));
         all.addAll(clauses(
                 reports,
                 names,
-                one -> one.entry.has(MISSING_LINKS)
-                        ? "found dead or lossy links between running nodes: " + one.entry.text(MISSING_LINKS)
+                one -> !one.interruption.missingLinks().isEmpty()
+                        ? "found dead or lossy links between running nodes: " + one.interruption.missingLinks()
                         : ""));
         return all.stream().map(clause -> clause + '.').toList();
     }

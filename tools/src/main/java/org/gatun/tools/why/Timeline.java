@@ -1,21 +1,5 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.journal.JournalField.AT;
-import static org.gatun.engine.journal.JournalField.BEFORE;
-import static org.gatun.engine.journal.JournalField.DEGRADED_LINKS;
-import static org.gatun.engine.journal.JournalField.DOWN_LINKS;
-import static org.gatun.engine.journal.JournalField.DROPPED;
-import static org.gatun.engine.journal.JournalField.JOINED;
-import static org.gatun.engine.journal.JournalField.MEMBERS;
-import static org.gatun.engine.journal.JournalField.NODE;
-import static org.gatun.engine.journal.JournalField.PAUSE;
-import static org.gatun.engine.journal.JournalField.QUORUM;
-import static org.gatun.engine.journal.JournalField.RING;
-import static org.gatun.engine.journal.JournalField.SILENT;
-import static org.gatun.engine.journal.JournalField.TEXT;
-import static org.gatun.engine.journal.JournalField.UP_LINKS;
-import static org.gatun.engine.journal.JournalField.WAS;
-
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -37,7 +21,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.gatun.engine.journal.Journal;
 import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalEntry.Damage;
+import org.gatun.engine.journal.JournalEntry.Formed;
+import org.gatun.engine.journal.JournalEntry.FormerName;
+import org.gatun.engine.journal.JournalEntry.Link;
+import org.gatun.engine.journal.JournalEntry.Now;
+import org.gatun.engine.journal.JournalEntry.Refusal;
+import org.gatun.engine.journal.JournalEntry.Reload;
+import org.gatun.engine.journal.JournalEntry.Saved;
+import org.gatun.engine.journal.JournalEntry.Stall;
+import org.gatun.engine.journal.JournalEntry.Start;
+import org.gatun.engine.journal.JournalEntry.Votes;
+import org.gatun.engine.journal.VoteState;
+import org.gatun.engine.totem.RingId;
 import org.gatun.natives.linux.Clock;
 
 /** Merges the journals of several nodes into one list of events, each told once. Not thread-safe. */
@@ -81,31 +77,29 @@ public final class Timeline {
     public Timeline(final Map<Integer, Journal> journals, final Map<Integer, String> configured) {
         this.journals = journals;
         all = Observation.of(journals);
-        formerNames = select(one -> one.is(Kind.FORMER_NAME) && one.entry.has(NODE));
-        linkChanges = select(one -> one.is(Kind.LINK)).stream()
+        formerNames = select(one -> one.is(FormerName.class) && one.entry.node().isPresent());
+        linkChanges = select(one -> one.is(Link.class)).stream()
                 .sorted(Comparator.comparingLong(LinkFaults::onsetMs))
                 .toList();
         final Map<Integer, String> known = new HashMap<>(configured);
         known.values().removeIf(String::isEmpty);
         journals.values().forEach(journal -> journal.names().forEach(known::putIfAbsent));
-        formerNames
-                .reversed()
-                .forEach(one -> known.putIfAbsent(one.entry.nodes(NODE).getFirst(), one.entry.text(TEXT)));
+        formerNames.reversed().forEach(one -> known.putIfAbsent(one.entry.node().orElseThrow(), one.entry.text()));
         names = new HostNames(known);
 
-        final Map<Object, List<Observation>> outages =
-                group(select(OutageEvidence::endsRing), one -> one.oldRing.isEmpty() ? one : one.oldRing);
+        final Map<Object, List<Observation>> outages = group(
+                select(OutageEvidence::endsRing), one -> one.oldRing.equals(Observation.Ring.NONE) ? one : one.oldRing);
         for (final List<Observation> reports : outages.values()) {
             final OutageEvidence evidence = new OutageEvidence(reports);
             final LinkFaults links = linkFaultsDuring(evidence.first(), reports);
             add(evidence.first(), reports, new Outage(evidence, links, namesAt(reports.getFirst())).explain());
         }
-        group(select(one -> one.entry.has(JOINED) && !isBriefStart(one)), one -> one.ring)
+        group(select(one -> one.membership.hasJoined() && !isBriefStart(one)), one -> one.ring)
                 .values()
                 .forEach(this::addArrival);
         group(
-                        select(one -> !one.isPrelude() && !one.is(Kind.LINK) && !isPartOfOutage(one, outages)),
-                        one -> List.of(one.entry.kind(), one.ring, one.entry.text(TEXT), one.quorumChange()))
+                        select(one -> !one.isPrelude() && !one.is(Link.class) && !isPartOfOutage(one, outages)),
+                        one -> List.of(one.entry.getClass(), one.ring, one.entry.text(), one.quorumChange()))
                 .values()
                 .forEach(this::addOccurrences);
         addLinkChanges();
@@ -133,11 +127,11 @@ public final class Timeline {
     /** Returns sentences about what limits the evidence: full journals, disks and clocks. */
     public List<String> notes() {
         final List<String> notes = new ArrayList<>();
-        final List<Observation> drops = select(one -> one.entry.has(DROPPED));
+        final List<Observation> drops = select(one -> one.entry.stamp().dropped() != 0);
         if (!drops.isEmpty()) {
             final long most = group(drops, one -> one.node).values().stream()
                     .mapToLong(own -> own.stream()
-                            .mapToLong(one -> one.entry.number(DROPPED))
+                            .mapToLong(one -> one.entry.stamp().dropped())
                             .sum())
                     .max()
                     .orElseThrow();
@@ -146,15 +140,16 @@ public final class Timeline {
             notes.add("The journal is full on " + names.of(nodes(drops)) + ": up to " + most
                     + " old or repeated entries before " + time(Instant.ofEpochMilli(lastMs)) + " were dropped.");
         }
-        for (final Observation one : select(one -> one.is(Kind.NOW))) {
-            if (one.entry.has(TEXT)) {
-                notes.add(names.of(one.node) + " cannot save its journal: " + one.entry.text(TEXT) + '.');
+        for (final Observation one : select(one -> one.is(Now.class))) {
+            if (!one.entry.text().isEmpty()) {
+                notes.add(names.of(one.node) + " cannot save its journal: " + one.entry.text() + '.');
             }
             final List<JournalEntry> reference =
                     journals.get(all.getFirst().node).entries();
-            final long aheadMs = one.entry.number(AT) - reference.getLast().number(AT);
+            final long aheadMs =
+                    one.entry.stamp().atMs() - reference.getLast().stamp().atMs();
             // A reply may also be late, which would not show in the alignment.
-            if (Math.min(Math.abs(aheadMs), Math.abs(one.entry.number(AT) - one.clockMs)) > CLOCK_DIFFERENCE_MS) {
+            if (Math.min(Math.abs(aheadMs), Math.abs(one.entry.stamp().atMs() - one.clockMs)) > CLOCK_DIFFERENCE_MS) {
                 notes.add("The clock of " + names.of(one.node) + " is " + Observation.duration(Math.abs(aheadMs))
                         + (aheadMs > 0 ? " ahead" : " behind") + ". Times are by that of "
                         + names.of(all.getFirst().node) + '.');
@@ -173,7 +168,7 @@ public final class Timeline {
         HostNames then = names;
         for (final Observation one : formerNames.reversed()) {
             if (one.node == when.node && one.orderMs >= when.orderMs) {
-                then = then.with(one.entry.nodes(NODE).getFirst(), one.entry.text(TEXT));
+                then = then.with(one.entry.node().orElseThrow(), one.entry.text());
             }
         }
         return then;
@@ -184,14 +179,14 @@ public final class Timeline {
      * has already given up the ring.
      */
     private static boolean isPartOfOutage(final Observation stall, final Map<Object, List<Observation>> outages) {
-        if (!stall.is(Kind.STALL)) {
+        if (!stall.is(Stall.class)) {
             return false;
         }
         final List<Observation> ends = outages.getOrDefault(stall.ring, List.of()).stream()
-                .filter(end -> end.is(Kind.FORMED))
+                .filter(end -> end.is(Formed.class))
                 .toList();
-        final boolean keepsCause = !stall.entry.has(PAUSE)
-                || ends.stream().anyMatch(end -> end.node == stall.node && end.entry.has(PAUSE));
+        final boolean keepsCause = !stall.interruption.hasPaused()
+                || ends.stream().anyMatch(end -> end.node == stall.node && end.interruption.hasPaused());
         return keepsCause
                 && ends.stream().anyMatch(end -> end.orderMs - end.stoppedMs() < stall.orderMs - stall.stoppedMs() / 2);
     }
@@ -199,24 +194,26 @@ public final class Timeline {
     /** Returns whether this is the ring that a starting node forms alone, shortly before it finds others. */
     private static boolean isBriefStart(final Observation one) {
         Observation next = one.next;
-        while (next != null && !next.is(Kind.FORMED)) {
+        while (next != null && !next.is(Formed.class)) {
             next = next.next;
         }
-        return !one.entry.has(BEFORE)
-                && one.entry.nodes(MEMBERS).size() == 1
+        return one.membership.before().equals(RingId.NONE)
+                && one.membership.members().size() == 1
                 && next != null
                 && next.oldRing.equals(one.ring)
-                && next.entry.has(JOINED)
+                && next.membership.hasJoined()
                 && next.msSince(one) <= START_MS;
     }
 
     /** Returns the node's first ring if it has started just before this one, otherwise {@code null}. */
     private static Observation start(final Observation one) {
         Observation before = one.previous;
-        while (before != null && !before.is(Kind.FORMED)) {
+        while (before != null && !before.is(Formed.class)) {
             before = before.previous;
         }
-        return !one.entry.has(BEFORE) ? one : before != null && isBriefStart(before) ? before : null;
+        return one.membership.before().equals(RingId.NONE)
+                ? one
+                : before != null && isBriefStart(before) ? before : null;
     }
 
     /** Tells a ring from the perspective of the largest group that was running before. */
@@ -228,7 +225,7 @@ public final class Timeline {
         final HostNames then = namesAt(main);
         final List<Observation> starts =
                 reports.stream().map(Timeline::start).filter(Objects::nonNull).toList();
-        final List<Integer> others = main.entry.nodes(JOINED);
+        final List<Integer> others = new ArrayList<>(main.membership.joined());
         others.removeAll(nodes(starts));
         final List<String> clauses = new ArrayList<>();
         if (!starts.isEmpty()) {
@@ -240,21 +237,24 @@ public final class Timeline {
         final List<String> details = new ArrayList<>(List.of(main.ringDetail()));
         final List<Observation> fresh = starts.stream()
                 .map(one -> one.previous)
-                .filter(one -> one != null && one.is(Kind.START) && one.previous == null && !one.entry.has(DROPPED))
+                .filter(one -> one != null
+                        && one.is(Start.class)
+                        && one.previous == null
+                        && one.entry.stamp().dropped() == 0)
                 .toList();
         if (!fresh.isEmpty()) {
             details.add("No earlier journal was read on " + then.of(nodes(fresh)) + '.');
         }
         others.addAll(nodes(starts));
-        final String quorum = switch (main.entry.state(QUORUM)) {
-            case YES -> main.entry.affirms(WAS) ? "" : "; the ring gained quorum";
+        final String quorum = switch (main.quorum.state()) {
+            case YES -> main.quorum.was() == VoteState.YES ? "" : "; the ring gained quorum";
             case NO -> "; the ring had no quorum";
             case NONE -> "";
             case UNKNOWN -> "; the ring had not synchronised";
         };
         final String delay = start(main) == null
                         && !OutageEvidence.endsRing(main)
-                        && !main.entry.denies(WAS)
+                        && main.quorum.was() != VoteState.NO
                         && main.stoppedMs() > SAME_MS
                 ? "; service stopped for " + main.downtime()
                 : "";
@@ -262,7 +262,7 @@ public final class Timeline {
                 own(main, reports),
                 main.orderMs,
                 new Event(
-                        main.entry.text(RING),
+                        main.entry.stamp().ringText(),
                         Instant.ofEpochMilli(main.clockMs),
                         new TreeSet<>(others),
                         HostNames.and(clauses) + quorum + delay + '.',
@@ -290,21 +290,21 @@ public final class Timeline {
         final Observation first = reports.getFirst();
         final HostNames then = namesAt(first);
         final String who = then.of(nodes(reports));
-        final String text = first.entry.text(TEXT);
+        final String text = first.entry.text();
         final List<String> details = new ArrayList<>();
-        final String sentence = switch (first.entry.kind()) {
-            case VOTES -> {
-                details.add("Ring " + first.entry.text(RING) + ": " + first.votes() + '.');
+        final String sentence = switch (first.entry) {
+            case Votes _ -> {
+                details.add("Ring " + first.entry.stamp().ringText() + ": " + first.votes() + '.');
                 yield voteChange(reports, who);
             }
-            case STALL -> {
+            case Stall _ -> {
                 details.addAll(Symptoms.details(reports, then));
                 yield stall(reports, then);
             }
-            case RELOAD -> who + " reloaded the configuration" + (text.isEmpty() ? "" : " (" + text + ')');
-            case REFUSAL -> who + " refused a reload: " + text;
-            case DAMAGE -> who + " could not read the earlier journal: " + text;
-            case SAVED -> "last entry in the journal of " + who;
+            case Reload _ -> who + " reloaded the configuration" + (text.isEmpty() ? "" : " (" + text + ')');
+            case Refusal _ -> who + " refused a reload: " + text;
+            case Damage _ -> who + " could not read the earlier journal: " + text;
+            case Saved _ -> "last entry in the journal of " + who;
             default -> "";
         };
         if (!sentence.isEmpty() && !OutageEvidence.endsRing(first)) {
@@ -340,7 +340,7 @@ public final class Timeline {
     }
 
     private List<Integer> pausedBetween(final long fromMs, final long toMs) {
-        return nodes(select(one -> one.entry.has(PAUSE)
+        return nodes(select(one -> one.interruption.hasPaused()
                 && one.orderMs + LinkFaults.DETECTION_MS >= fromMs
                 && one.orderMs - one.stoppedMs() <= toMs));
     }
@@ -377,9 +377,8 @@ public final class Timeline {
     private static Set<LinkFaults.Path> recovered(final List<Observation> occasion) {
         final Set<LinkFaults.Path> up = new HashSet<>();
         for (final Observation one : occasion) {
-            LinkFaults.paths(List.of(one), UP_LINKS).forEach(path -> up.add(path.undirected()));
-            LinkFaults.paths(List.of(one), DOWN_LINKS).forEach(path -> up.remove(path.undirected()));
-            LinkFaults.paths(List.of(one), DEGRADED_LINKS).forEach(path -> up.remove(path.undirected()));
+            LinkFaults.paths(List.of(one), entry -> entry.links().up()).forEach(path -> up.add(path.undirected()));
+            LinkFaults.failedPaths(one).forEach(path -> up.remove(path.undirected()));
         }
         return up;
     }
@@ -389,35 +388,39 @@ public final class Timeline {
             final List<Observation> occasion,
             final Collection<LinkFaults.Path> paths,
             final String sentence) {
-        final Instant at = Instant.ofEpochMilli(by.clockMs - by.entry.number(SILENT));
+        final Instant at = Instant.ofEpochMilli(by.clockMs - by.entry.links().silentMs());
         final Set<Integer> involved = new TreeSet<>(LinkFaults.ends(paths));
         events.add(new Dated(
                 own(by, occasion),
                 LinkFaults.onsetMs(by),
-                new Event(by.entry.text(RING), at, involved, sentence + '.', List.of())));
+                new Event(by.entry.stamp().ringText(), at, involved, sentence + '.', List.of())));
     }
 
     private static String voteChange(final List<Observation> reports, final String who) {
         final Observation last = Collections.max(reports, Comparator.comparingLong(one -> one.recovery().orderMs));
         final boolean followsReload = reports.stream()
                 .anyMatch(one -> one.previous != null
-                        && (one.previous.is(Kind.RELOAD) || one.previous.is(Kind.REFUSAL))
+                        && (one.previous.is(Reload.class) || one.previous.is(Refusal.class))
                         && one.msSince(one.previous) < SAME_MS);
-        return last.entry.text(TEXT) + (followsReload ? " after a reload" : "") + "; " + who + ' ' + last.quorumChange()
-                + (last.serves() || last.entry.denies(WAS) ? "" : "; service stopped for " + last.downtime());
+        return last.entry.text() + (followsReload ? " after a reload" : "") + "; " + who + ' ' + last.quorumChange()
+                + (last.serves() || last.quorum.was() == VoteState.NO
+                        ? ""
+                        : "; service stopped for " + last.downtime());
     }
 
     /** Returns the first journal's counterpart of an entry, among the reports of one event. Without one, it returns the entry. */
     private Observation own(final Observation by, final List<Observation> reports) {
         return reports.stream()
                 .filter(one -> one.node == all.getFirst().node && one.node != by.node)
-                .min(Comparator.comparing(one -> !one.is(by.entry.kind())))
+                .min(Comparator.comparing(one -> !one.is(by.entry.getClass())))
                 .orElse(by);
     }
 
     private void add(final Observation by, final List<Observation> reports, final Event event) {
         // The last token may be older than the previous ring's entry.
-        final boolean followsRing = by.previous != null && by.previous.is(Kind.FORMED) && by.previous.entry.has(QUORUM);
+        final boolean followsRing = by.previous != null
+                && by.previous.is(Formed.class)
+                && by.previous.quorum.state().isKnown();
         events.add(new Dated(
                 own(by, reports),
                 Math.max(by.orderMs - by.stoppedMs(), followsRing ? by.previous.orderMs + 1 : Long.MIN_VALUE),
@@ -428,7 +431,7 @@ public final class Timeline {
     static Event event(
             final Observation by, final Collection<Integer> nodes, final String sentence, final List<String> details) {
         return new Event(
-                by.entry.text(RING),
+                by.entry.stamp().ringText(),
                 Instant.ofEpochMilli(by.clockMs - by.stoppedMs()),
                 new TreeSet<>(nodes),
                 sentence + '.',

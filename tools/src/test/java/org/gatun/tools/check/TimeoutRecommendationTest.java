@@ -8,8 +8,7 @@ import java.util.Optional;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.TotemTunables;
-import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalField;
+import org.gatun.engine.journal.Journal;
 import org.gatun.engine.service.HealthReport;
 import org.gatun.tools.check.TimeoutRecommendation.Evidence;
 import org.junit.jupiter.api.Test;
@@ -108,11 +107,11 @@ class TimeoutRecommendationTest {
 
     @Test
     void shouldRememberTheJournalsStallsButNotItsDeadHosts() {
-        final JournalEntry stall = new JournalEntry(JournalEntry.Kind.STALL).with(JournalField.STOPPED, 10_000);
-        final JournalEntry formed = new JournalEntry(JournalEntry.Kind.FORMED).with(JournalField.STOPPED, 40_000);
-        assertEquals(40_000, SurvivedGaps.recordedStallMs(List.of(stall, formed)));
+        final String past = "stall; stopped 10000 | formed; stopped 40000";
+        assertEquals(40_000, SurvivedGaps.recordedStallMs(Journal.parse(past).entries()));
         assertEquals(
-                10_000, SurvivedGaps.recordedStallMs(List.of(stall, formed.with(JournalField.MISSING, List.of(2)))));
+                10_000,
+                SurvivedGaps.recordedStallMs(Journal.parse(past + "; missing 2").entries()));
     }
 
     @Test

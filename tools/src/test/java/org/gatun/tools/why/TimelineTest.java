@@ -1,6 +1,5 @@
 package org.gatun.tools.why;
 
-import static org.gatun.engine.journal.JournalField.AT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,11 +9,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.gatun.engine.journal.Journal;
+import org.gatun.engine.journal.JournalCodec;
 import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalEntry.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,15 +84,14 @@ final class TimelineTest {
     void shouldTellBothSidesOfSplitByLocalClock() {
         record(3, ALONE, MERGED + "; before 3.c; joined 1 2", "now; at 50000");
         record(1, WITHOUT_3, MERGED + "; before 1.c; joined 3", "now; at 50000");
+        final String text = String.join(
+                " | ",
+                journals.get(1).entries().stream().map(JournalCodec::format).toList());
         journals.put(
                 1,
-                new Journal(
-                        Map.of(),
-                        journals.get(1).entries().stream()
-                                .map(entry -> entry.with(AT, entry.number(AT) + 3_600_000))
-                                .toList(),
-                        List.of(),
-                        0));
+                Journal.parse(Pattern.compile("(?<=; at )\\d+")
+                        .matcher(text)
+                        .replaceAll(at -> Long.toString(Long.parseLong(at.group()) + 3_600_000))));
         assertEvents(
                 "10 contact was lost with gamma, which kept running; alpha and beta kept quorum, gamma lost quorum; service stopped for 7.0 s, and for 30.0 s on gamma.",
                 "40 gamma joined.");
@@ -359,9 +359,12 @@ final class TimelineTest {
 
     @Test
     void shouldAcceptEntriesWithoutFields() {
-        for (final Kind kind : Kind.values()) {
-            record(1, new JournalEntry(kind).toString(), WITHOUT_3);
-            assertTrue(timeline().events().toString().contains("contact was lost with gamma"), kind::name);
+        for (final Class<?> type : JournalEntry.class.getPermittedSubclasses()) {
+            final String kind =
+                    type.getSimpleName().replaceAll("\\B([A-Z])", "-$1").toLowerCase(Locale.ROOT);
+            record(1, kind, WITHOUT_3);
+            assertEquals(type, journals.get(1).entries().get(1).getClass());
+            assertTrue(timeline().events().toString().contains("contact was lost with gamma"), kind);
         }
     }
 

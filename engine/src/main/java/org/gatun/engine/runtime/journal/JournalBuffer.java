@@ -1,12 +1,5 @@
 package org.gatun.engine.runtime.journal;
 
-import static org.gatun.engine.journal.JournalField.DROPPED;
-import static org.gatun.engine.journal.JournalField.EXITED;
-import static org.gatun.engine.journal.JournalField.GAP;
-import static org.gatun.engine.journal.JournalField.MISSING;
-import static org.gatun.engine.journal.JournalField.QUORUM;
-import static org.gatun.engine.journal.JournalField.WAS;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,8 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.gatun.engine.journal.Journal;
+import org.gatun.engine.journal.JournalCodec;
 import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalEntry.Crash;
+import org.gatun.engine.journal.JournalEntry.Formed;
+import org.gatun.engine.journal.JournalEntry.Start;
+import org.gatun.engine.journal.Stamp;
 
 /**
  * The entries of a journal, of bounded length. Not thread-safe.
@@ -43,7 +40,7 @@ final class JournalBuffer {
 
     private record Slot(JournalEntry entry, String text, Topic topic) {
         Slot(final JournalEntry entry, final Topic topic) {
-            this(entry, entry + Journal.SEPARATOR, topic);
+            this(entry, JournalCodec.format(entry) + Journal.SEPARATOR, topic);
         }
     }
 
@@ -53,18 +50,18 @@ final class JournalBuffer {
     /** Appends an entry. A new ring replaces one of the same run that has not finished its synchronisation. */
     void add(final JournalEntry entry) {
         JournalEntry added = entry;
-        final int last = entry.kind() == Kind.FORMED ? currentRing() : -1;
-        if (last >= 0 && !slots.get(last).entry.has(QUORUM)) {
-            final JournalEntry replaced = slots.remove(last).entry;
-            added = entry.with(DROPPED, replaced.number(DROPPED)).with(GAP, replaced.number(GAP));
+        final int last = entry instanceof Formed ? currentRing() : -1;
+        if (last >= 0 && !slots.get(last).entry.quorum().state().isKnown()) {
+            final Stamp replaced = slots.remove(last).entry.stamp();
+            added = JournalCodec.withDropped(entry, replaced.dropped(), replaced.followsGap());
         }
         slots.add(new Slot(added, topic(entry)));
     }
 
     /** Returns the index of the last ring of the last run, or -1. */
     private int currentRing() {
-        for (int i = slots.size() - 1; i >= 0 && slots.get(i).entry.kind() != Kind.START; i--) {
-            if (slots.get(i).entry.kind() == Kind.FORMED) {
+        for (int i = slots.size() - 1; i >= 0 && !(slots.get(i).entry instanceof Start); i--) {
+            if (slots.get(i).entry instanceof Formed) {
                 return i;
             }
         }
@@ -72,14 +69,15 @@ final class JournalBuffer {
     }
 
     private Topic topic(final JournalEntry entry) {
-        final boolean isOutage = hasLostQuorum || (entry.denies(QUORUM) && entry.affirms(WAS));
-        hasLostQuorum = isOutage && (!entry.has(QUORUM) || entry.denies(QUORUM));
-        final boolean isFault = entry.has(MISSING) || entry.has(EXITED) || entry.kind() == Kind.CRASH;
-        return switch (entry.kind()) {
-            case STALL -> Topic.STALL;
-            case LINK -> Topic.LINK;
-            case RELOAD, REFUSAL -> Topic.RELOAD;
-            case FORMER_NAME, DAMAGE -> Topic.OTHER;
+        final boolean isOutage = hasLostQuorum || entry.quorum().isLoss();
+        hasLostQuorum = isOutage && !entry.quorum().state().isSound();
+        final boolean isFault =
+                entry.membership().hasMissing() || !entry.membership().exited().isEmpty() || entry instanceof Crash;
+        return switch (entry) {
+            case JournalEntry.Stall _ -> Topic.STALL;
+            case JournalEntry.Link _ -> Topic.LINK;
+            case JournalEntry.Reload _, JournalEntry.Refusal _ -> Topic.RELOAD;
+            case JournalEntry.FormerName _, JournalEntry.Damage _ -> Topic.OTHER;
             default -> isOutage ? Topic.QUORUM_LOSS : isFault ? Topic.NODE_LOSS : Topic.ROUTINE;
         };
     }
@@ -130,9 +128,11 @@ final class JournalBuffer {
     private void drop(final int index) {
         final Slot dropped = slots.remove(index);
         final Slot next = slots.get(index);
-        final boolean isGap =
-                dropped.topic.compareTo(Topic.ROUTINE) <= 0 || dropped.entry.has(GAP) || next.entry.has(GAP);
-        final long count = dropped.entry.number(DROPPED) + 1 + next.entry.number(DROPPED);
-        slots.set(index, new Slot(next.entry.with(DROPPED, count).with(GAP, isGap ? 1 : 0), next.topic));
+        final boolean isGap = dropped.topic.compareTo(Topic.ROUTINE) <= 0
+                || dropped.entry.stamp().followsGap()
+                || next.entry.stamp().followsGap();
+        final long count =
+                dropped.entry.stamp().dropped() + 1 + next.entry.stamp().dropped();
+        slots.set(index, new Slot(JournalCodec.withDropped(next.entry, count, isGap), next.topic));
     }
 }

@@ -1,30 +1,13 @@
 package org.gatun.engine.runtime.journal;
 
-import static org.gatun.engine.journal.JournalField.ANNOUNCED;
-import static org.gatun.engine.journal.JournalField.AT;
-import static org.gatun.engine.journal.JournalField.BEFORE;
-import static org.gatun.engine.journal.JournalField.DOWN_LINKS;
-import static org.gatun.engine.journal.JournalField.EXITED;
-import static org.gatun.engine.journal.JournalField.FAILED_TO_RECEIVE;
-import static org.gatun.engine.journal.JournalField.GAP;
-import static org.gatun.engine.journal.JournalField.JOINED;
-import static org.gatun.engine.journal.JournalField.MEMBERS;
-import static org.gatun.engine.journal.JournalField.MISSING;
-import static org.gatun.engine.journal.JournalField.MISSING_LINKS;
-import static org.gatun.engine.journal.JournalField.NODE;
-import static org.gatun.engine.journal.JournalField.QUORUM;
-import static org.gatun.engine.journal.JournalField.RING;
-import static org.gatun.engine.journal.JournalField.STEP;
-import static org.gatun.engine.journal.JournalField.TEXT;
-import static org.gatun.engine.journal.JournalField.TOKEN;
-import static org.gatun.engine.journal.JournalField.WAS;
-
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -36,12 +19,28 @@ import org.gatun.engine.config.model.KnetLink;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.journal.Interruption;
 import org.gatun.engine.journal.Journal;
+import org.gatun.engine.journal.JournalCodec;
 import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalEntry.Kind;
-import org.gatun.engine.journal.JournalField;
+import org.gatun.engine.journal.JournalEntry.Damage;
+import org.gatun.engine.journal.JournalEntry.Exit;
+import org.gatun.engine.journal.JournalEntry.Formed;
+import org.gatun.engine.journal.JournalEntry.FormerName;
+import org.gatun.engine.journal.JournalEntry.Link;
+import org.gatun.engine.journal.JournalEntry.Now;
+import org.gatun.engine.journal.JournalEntry.PeerExit;
+import org.gatun.engine.journal.JournalEntry.Refusal;
+import org.gatun.engine.journal.JournalEntry.Reload;
+import org.gatun.engine.journal.JournalEntry.Saved;
+import org.gatun.engine.journal.JournalEntry.Stall;
+import org.gatun.engine.journal.JournalEntry.Start;
+import org.gatun.engine.journal.JournalEntry.Votes;
 import org.gatun.engine.journal.JournalFile;
+import org.gatun.engine.journal.MembershipChange;
 import org.gatun.engine.journal.NodeIdConflictRecord;
+import org.gatun.engine.journal.QuorumChange;
+import org.gatun.engine.journal.Stamp;
 import org.gatun.engine.journal.VoteCount;
 import org.gatun.engine.journal.VoteState;
 import org.gatun.engine.totem.NodeIdConflict;
@@ -70,8 +69,7 @@ public final class JournalRecorder implements Agent {
     private record ExitReason(String text, long atNs) {}
 
     /** What {@link #onExit} needs. The entries include those of earlier runs if {@code isLoaded}. */
-    private record Snapshot(
-            Map<Integer, String> names, List<JournalEntry> entries, boolean isLoaded, JournalEntry state) {}
+    private record Snapshot(Map<Integer, String> names, List<JournalEntry> entries, boolean isLoaded, Saved state) {}
 
     private final LinkChangeDetector links;
     private final RingStallTimer tokens;
@@ -97,13 +95,19 @@ public final class JournalRecorder implements Agent {
     private RingId ring = RingId.NONE;
     private List<Integer> members = List.of();
     private VoteCount votes;
-    /** The last entry with a quorum state. */
-    private JournalEntry settled = new JournalEntry(Kind.START);
-    /** What is known about the membership change in progress, or {@code null}. It ends with the synchronisation. */
-    private JournalEntry change;
+    /** The last ring that finished its synchronisation. */
+    private RingId settledRing = RingId.NONE;
 
+    private VoteState settledQuorum = VoteState.UNKNOWN;
+    /** What is known about the membership change in progress, or {@code null}. It ends with the synchronisation. */
+    private MembershipChange change;
+    /** The token timeout, if its expiry began that change. */
+    private int expiredTokenMs;
+
+    private boolean hasFailedToReceive;
     private boolean isGathering;
     private String missingLinks = "";
+    private String missingLinksOfRing = "";
     private List<KnetLink> downLinks = List.of();
 
     /**
@@ -126,7 +130,7 @@ public final class JournalRecorder implements Agent {
         startMs = wallClockMs.getAsLong();
         this.links = new LinkChangeDetector(links, startNs);
         this.stalls = new ServiceOutageDetector(stalls, parameters, startNs);
-        add(entry(Kind.START));
+        add(new Start(stamp()));
     }
 
     /** Reads the entries of earlier runs in the background, and then keeps the file up to date. */
@@ -143,10 +147,11 @@ public final class JournalRecorder implements Agent {
     private static JournalBuffer merge(final JournalFile.Content earlier, final Snapshot run) {
         final JournalBuffer all = new JournalBuffer();
         if (!run.isLoaded) {
-            final JournalEntry start = new JournalEntry(Kind.DAMAGE).advancedTo(run.entries.getFirst());
+            final Stamp first = run.entries.getFirst().stamp();
+            final Stamp start = new Stamp(first.atMs(), first.stepMs(), RingId.NONE);
             earlier.journal().ofStoppedEngine().entries().forEach(all::add);
             if (!earlier.problem().isEmpty()) {
-                all.add(start.with(TEXT, earlier.problem()).with(GAP, 1));
+                all.add(JournalCodec.withDropped(new Damage(start, earlier.problem()), 0, /* followsGap= */ true));
             }
             addFormerNames(all, earlier.journal().names(), run.names, start);
         }
@@ -155,13 +160,10 @@ public final class JournalRecorder implements Agent {
     }
 
     private static void addFormerNames(
-            final JournalBuffer to,
-            final Map<Integer, String> old,
-            final Map<Integer, String> now,
-            final JournalEntry at) {
+            final JournalBuffer to, final Map<Integer, String> old, final Map<Integer, String> now, final Stamp at) {
         old.forEach((id, name) -> {
             if (!name.equals(now.get(id))) {
-                to.add(at.as(Kind.FORMER_NAME).with(NODE, List.of(id)).with(TEXT, name));
+                to.add(new FormerName(at, OptionalInt.of(id), name));
             }
         });
     }
@@ -169,7 +171,7 @@ public final class JournalRecorder implements Agent {
     /** Returns the journal, which ends with the present state. It fits into a report. */
     public String text() {
         checkProgress(clockNs.getAsLong());
-        return text + conflictText() + state().with(TEXT, problem());
+        return text + conflictText() + JournalCodec.format(new Now(stamp(), ongoingStall(), problem()));
     }
 
     /** Returns why the journal cannot be saved at present, or an empty string, as for one that has no file. */
@@ -188,12 +190,12 @@ public final class JournalRecorder implements Agent {
             if (node.name() != null || node.hasHostName(0)) {
                 now.put(
                         node.nodeId(),
-                        JournalEntry.sanitize(
+                        JournalCodec.sanitize(
                                 node.name() == null ? node.ringAddresses().getFirst() : node.name()));
             }
         }
         if (!now.equals(names)) {
-            addFormerNames(buffer, names, now, entry(Kind.FORMER_NAME));
+            addFormerNames(buffer, names, now, stamp());
             names = now;
             publish();
         }
@@ -201,20 +203,20 @@ public final class JournalRecorder implements Agent {
 
     /** Records a reload, with the new {@code config_version} or 0. */
     public void onReload(final long version) {
-        add(entry(Kind.RELOAD).with(TEXT, version == 0 ? "" : "config_version " + Long.toUnsignedString(version)));
+        add(new Reload(stamp(), version == 0 ? "" : "config_version " + Long.toUnsignedString(version)));
     }
 
     /** Records a reload that has changed nothing because of an error. */
     public void onReloadRefused(final String reason) {
-        add(entry(Kind.REFUSAL).with(TEXT, reason));
+        add(new Refusal(stamp(), reason));
     }
 
     /** Records a count of the votes. That of a new ring becomes part of its entry. */
     public void onVotes(final VoteCount count) {
         final String difference = votes == null || !votes.ring().equals(count.ring()) ? "" : count.changeSince(votes);
         votes = count;
-        if (!difference.isEmpty() && settled.text(RING).equals(count.ring().toString())) {
-            settle(entry(Kind.VOTES).with(TEXT, difference));
+        if (!difference.isEmpty() && settledQuorum.isKnown() && settledRing.equals(count.ring())) {
+            settle(new Votes(stamp(), quorum(), difference));
         }
     }
 
@@ -233,11 +235,12 @@ public final class JournalRecorder implements Agent {
     public void onExit(final String reason, final long waitMs) {
         final Snapshot run = snapshot;
         if (run != null) {
-            final JournalEntry now = timed(new JournalEntry(Kind.NOW));
+            final Stamp now = stampIn(run.state.stamp().ring());
+            final Interruption stall = run.state.interruption().after(now.msSince(run.state.stamp()));
             writer.close(
                     earlier -> {
                         final JournalBuffer all = merge(earlier, run);
-                        all.add(run.state.advancedTo(now).as(Kind.EXIT).with(TEXT, reason));
+                        all.add(new Exit(now, stall, reason));
                         return format(run.names, all);
                     },
                     waitMs);
@@ -249,19 +252,17 @@ public final class JournalRecorder implements Agent {
         if (change == null) {
             checkProgress(nowNs);
             stalls.onGather(members.isEmpty() ? nowNs : tokens.progressNs(), nowNs);
-            final int timeoutMs = parameters.get().tokenLossMs();
             findDownLinks();
-            change = new JournalEntry(Kind.FORMED)
-                    .with(BEFORE, settled.text(RING))
-                    .with(TOKEN, reason == GatherReason.TOKEN_LOST_IN_OPERATIONAL ? timeoutMs : 0);
+            change = MembershipChange.after(settledRing);
+            expiredTokenMs = reason == GatherReason.TOKEN_LOST_IN_OPERATIONAL
+                    ? parameters.get().tokenLossMs()
+                    : 0;
             if (stalls.isStalled()) {
                 publish();
             }
         }
         isGathering = true;
-        if (reason == GatherReason.FAILED_TO_RECEIVE) {
-            change = change.with(FAILED_TO_RECEIVE, 1);
-        }
+        hasFailedToReceive |= reason == GatherReason.FAILED_TO_RECEIVE;
     }
 
     public void onMemberExited(final int nodeId) {
@@ -303,42 +304,49 @@ public final class JournalRecorder implements Agent {
         onGather(GatherReason.JOIN_IN_OPERATIONAL);
         final List<Integer> unannounced = list(failedToAnnounce);
         final List<Integer> gone = change.left();
+        final List<Integer> announced = new ArrayList<>(change.announced());
+        final List<Integer> exited = new ArrayList<>(change.exited());
+        final List<Integer> missing = new ArrayList<>(change.missing());
         for (final int nodeId : left) {
             if (!gone.contains(nodeId) && gone.size() < NodeIds.MAX) {
-                final JournalField how =
-                        !unannounced.contains(nodeId) ? ANNOUNCED : exitNotices.contains(nodeId) ? EXITED : MISSING;
-                final List<Integer> nodes = change.nodes(how);
-                nodes.add(nodeId);
+                final List<Integer> how =
+                        !unannounced.contains(nodeId) ? announced : exitNotices.contains(nodeId) ? exited : missing;
+                how.add(nodeId);
                 gone.add(nodeId);
-                change = change.with(how, nodes);
             }
             final ExitReason reason = exitReasons.remove(nodeId);
             if (reason != null && stalls.progressNs() - reason.atNs < REASON_NS) {
-                buffer.add(entry(Kind.PEER_EXIT).with(NODE, List.of(nodeId)).with(TEXT, reason.text));
+                buffer.add(new PeerExit(stamp(), OptionalInt.of(nodeId), reason.text));
             }
         }
-        if (change.has(MISSING)) {
+        if (!missing.isEmpty()) {
             stalls.onNodeMissing();
         }
         ring = id;
         members = list(newMembers);
         final Set<Integer> arrived = new TreeSet<>(list(joined));
-        arrived.addAll(change.nodes(JOINED));
+        arrived.addAll(change.joined());
         arrived.retainAll(members);
-        change = change.with(RING, id.toString())
-                .with(MEMBERS, members)
-                .with(JOINED, arrived)
-                .with(MISSING_LINKS, missingLinks);
+        change = new MembershipChange(
+                change.before(),
+                members,
+                List.copyOf(arrived),
+                List.copyOf(announced),
+                List.copyOf(exited),
+                List.copyOf(missing));
+        missingLinksOfRing = missingLinks;
         isGathering = false;
         exitNotices.clear();
-        add(interrupted(timed(change)));
+        add(formed(QuorumChange.NONE));
     }
 
     /** Records that the services have synchronised, which ends a membership change unless the next has begun. */
     public void onSynchronised() {
         if (change != null && !isGathering && (votes == null || votes.ring().equals(ring))) {
-            final JournalEntry formed = interrupted(timed(change));
+            final Formed formed = formed(quorum());
             change = null;
+            expiredTokenMs = 0;
+            hasFailedToReceive = false;
             downLinks = List.of();
             stalls.onSynchronised();
             settle(formed);
@@ -346,15 +354,21 @@ public final class JournalRecorder implements Agent {
     }
 
     private void settle(final JournalEntry entry) {
-        settled = (votes == null ? entry.with(QUORUM, VoteState.NONE) : votes.addTo(entry))
-                .with(WAS, settled.state(QUORUM));
-        add(settled);
+        settledRing = entry.stamp().ring();
+        settledQuorum = entry.quorum().state();
+        add(entry);
+    }
+
+    private QuorumChange quorum() {
+        return votes == null
+                ? new QuorumChange(VoteState.NONE, settledQuorum, 0, 0, 0, VoteState.UNKNOWN)
+                : votes.after(settledQuorum);
     }
 
     @Override
     public int doWork(final long nowNs) {
         checkProgress(nowNs);
-        links.poll(members, nowNs).ifPresent(changed -> add(inRing(changed)));
+        links.poll(members, nowNs).ifPresent(changed -> add(new Link(stamp(), changed)));
         if (isLoaded && nowNs - savedNs >= RETRY_NS && !problem().isEmpty()) {
             save();
         }
@@ -373,9 +387,10 @@ public final class JournalRecorder implements Agent {
         final boolean hasChanged = stalls.update(nowNs);
         final ServiceOutageDetector.Ended ended = stalls.takeEnded(nowNs).orElse(null);
         if (ended != null) {
-            add(inRing(ended.entry())
-                    .with(AT, wallClockMs.getAsLong() - ended.agoMs())
-                    .withLinks(DOWN_LINKS, downLinks));
+            final Stamp now = stamp();
+            add(new Stall(
+                    new Stamp(now.atMs() - ended.agoMs(), now.stepMs(), now.ring()),
+                    new Interruption(ended.stoppedMs(), 0, ended.pauseMs(), ended.lagging(), downLinks)));
             downLinks = List.of();
             return;
         }
@@ -392,28 +407,38 @@ public final class JournalRecorder implements Agent {
         return !downLinks.equals(before);
     }
 
-    private JournalEntry state() {
-        final JournalEntry now = entry(Kind.NOW);
-        return stalls.isStalled() ? interrupted(now).with(TOKEN, change == null ? 0 : change.number(TOKEN)) : now;
+    private Interruption ongoingStall() {
+        return stalls.isStalled()
+                ? new Interruption(
+                        stalls.stoppedMs(clockNs.getAsLong()),
+                        expiredTokenMs,
+                        stalls.pauseMs(),
+                        stalls.lagging(),
+                        downLinks)
+                : Interruption.NONE;
     }
 
-    /** Adds the length and the symptoms of the present interruption. */
-    private JournalEntry interrupted(final JournalEntry entry) {
-        return stalls.addTo(entry, clockNs.getAsLong()).withLinks(DOWN_LINKS, downLinks);
+    private Formed formed(final QuorumChange quorum) {
+        final Interruption interruption = new Interruption(
+                stalls.stoppedMs(clockNs.getAsLong()),
+                expiredTokenMs,
+                stalls.pauseMs(),
+                hasFailedToReceive,
+                stalls.lagging(),
+                missingLinksOfRing,
+                downLinks);
+        return new Formed(stampIn(ring), change, interruption, quorum);
     }
 
-    private JournalEntry entry(final Kind kind) {
-        return inRing(new JournalEntry(kind));
+    private Stamp stamp() {
+        return stampIn(settledRing);
     }
 
-    private JournalEntry inRing(final JournalEntry entry) {
-        return timed(entry).with(RING, settled.text(RING));
-    }
-
-    private JournalEntry timed(final JournalEntry entry) {
+    /** Returns the stamp of the present time. Thread-safe. */
+    private Stamp stampIn(final RingId id) {
         final long nowMs = wallClockMs.getAsLong();
         final long stepMs = nowMs - startMs - (clockNs.getAsLong() - startNs) / NANOS_PER_MS;
-        return entry.with(AT, nowMs).with(STEP, Math.abs(stepMs) < SECOND_MS ? 0 : stepMs);
+        return new Stamp(nowMs, Math.abs(stepMs) < SECOND_MS ? 0 : stepMs, id);
     }
 
     private static List<Integer> list(final int[] nodes) {
@@ -433,10 +458,10 @@ public final class JournalRecorder implements Agent {
     private void publish() {
         text = format(names, buffer);
         if (writer != null) {
-            final JournalEntry state = state();
+            final Saved state = new Saved(stamp(), ongoingStall());
             snapshot = new Snapshot(names, buffer.entries(), isLoaded, state);
             if (isLoaded) {
-                savedText = text + conflictText() + state.as(Kind.SAVED);
+                savedText = text + conflictText() + JournalCodec.format(state);
                 save();
             }
         }

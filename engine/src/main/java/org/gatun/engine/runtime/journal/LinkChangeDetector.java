@@ -1,11 +1,5 @@
 package org.gatun.engine.runtime.journal;
 
-import static org.gatun.engine.journal.JournalField.DEGRADED_LINKS;
-import static org.gatun.engine.journal.JournalField.DOWN_LINKS;
-import static org.gatun.engine.journal.JournalField.SILENT;
-import static org.gatun.engine.journal.JournalField.UP_LINKS;
-import static org.gatun.engine.journal.JournalField.USED_LINKS;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,8 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.gatun.engine.config.model.KnetLink;
-import org.gatun.engine.journal.JournalEntry;
+import org.gatun.engine.journal.JournalCodec;
+import org.gatun.engine.journal.LinkChange;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkReport.State;
 
@@ -64,8 +60,8 @@ final class LinkChangeDetector {
         return links.isRated(link) && links.statistic(link, flag) != 0;
     }
 
-    /** Returns an entry, without its time, if a link to a member has changed since the last call. */
-    Optional<JournalEntry> poll(final List<Integer> members, final long nowNs) {
+    /** Returns how the links to members have changed since the last call, if they have. */
+    Optional<LinkChange> poll(final List<Integer> members, final long nowNs) {
         if (links == null || nowNs - polledNs < MIN_INTERVAL_NS) {
             return Optional.empty();
         }
@@ -86,31 +82,26 @@ final class LinkChangeDetector {
         }
         return changed.isEmpty()
                 ? Optional.empty()
-                : Optional.of(entryOf(changed, before))
-                        .filter(entry -> !entry.links(DOWN_LINKS, DEGRADED_LINKS, UP_LINKS, USED_LINKS)
-                                .isEmpty());
+                : Optional.of(changeOf(changed, before)).filter(change -> !change.isEmpty());
     }
 
-    private JournalEntry entryOf(final List<KnetLink> changed, final Map<KnetLink, Status> before) {
+    private LinkChange changeOf(final List<KnetLink> changed, final Map<KnetLink, Status> before) {
         final Map<State, List<KnetLink>> byState = changed.stream()
                 .filter(link -> before.get(link).state != known.get(link).state)
                 .collect(Collectors.groupingBy(link -> known.get(link).state));
+        final List<KnetLink> down = byState.getOrDefault(State.DOWN, List.of());
+        final List<KnetLink> degraded = byState.getOrDefault(State.DEGRADED, List.of());
         final Set<Integer> peers = changed.stream().map(KnetLink::nodeId).collect(Collectors.toSet());
         final List<KnetLink> used = known.keySet().stream()
                 .filter(link -> peers.contains(link.nodeId()) && known.get(link).isInUse)
-                .filter(link ->
-                        byState.getOrDefault(State.DOWN, List.of()).stream().allMatch(silent -> outlasts(link, silent)))
+                .filter(link -> down.stream().allMatch(silent -> outlasts(link, silent)))
                 .sorted()
                 .toList();
-        final JournalEntry entry = new JournalEntry(JournalEntry.Kind.LINK)
-                .withLinks(DOWN_LINKS, byState.getOrDefault(State.DOWN, List.of()))
-                .withLinks(DEGRADED_LINKS, byState.getOrDefault(State.DEGRADED, List.of()))
-                .withLinks(UP_LINKS, byState.getOrDefault(State.UP, List.of()))
-                .withLinks(USED_LINKS, used);
-        final long pongAgeNs = entry.links(DOWN_LINKS, DEGRADED_LINKS).stream()
+        final long pongAgeNs = Stream.of(down, degraded)
+                .flatMap(failed -> failed.stream().limit(JournalCodec.LINKS_MAX))
                 .mapToLong(this::pongAgeNs)
                 .reduce(0, Math::max);
-        return entry.with(SILENT, pongAgeNs / 1_000_000);
+        return new LinkChange(down, degraded, byState.getOrDefault(State.UP, List.of()), used, pongAgeNs / 1_000_000);
     }
 
     /**

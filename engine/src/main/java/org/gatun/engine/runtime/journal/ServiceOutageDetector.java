@@ -1,14 +1,8 @@
 package org.gatun.engine.runtime.journal;
 
-import static org.gatun.engine.journal.JournalField.LAGGING;
-import static org.gatun.engine.journal.JournalField.PAUSE;
-import static org.gatun.engine.journal.JournalField.STOPPED;
-
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.journal.JournalEntry;
 import org.gatun.engine.totem.srp.stats.RingStallTimer;
 import org.gatun.engine.worker.Agent;
 
@@ -20,8 +14,8 @@ final class ServiceOutageDetector {
     private static final long NANOS_PER_MS = 1_000_000;
     private static final long SECOND_MS = 1000;
 
-    /** A stall that has ended without a new ring. The entry lacks its time. */
-    record Ended(JournalEntry entry, long agoMs) {}
+    /** A stall that has ended without a new ring. */
+    record Ended(long stoppedMs, long pauseMs, int lagging, long agoMs) {}
 
     private enum Phase {
         OPERATIONAL,
@@ -115,18 +109,24 @@ final class ServiceOutageDetector {
             return Optional.empty();
         }
         final long agoNs = nowNs - stalls.longestEndNs();
-        final JournalEntry entry = new JournalEntry(JournalEntry.Kind.STALL)
-                .with(STOPPED, gapNs / NANOS_PER_MS)
-                .with(LAGGING, listUnlessZero(stalls.longestLaggingMember()))
-                .with(PAUSE, nowNs - pauseEndNs < agoNs + gapNs ? Math.min(pauseMs, gapNs / NANOS_PER_MS) : 0);
-        return Optional.of(new Ended(entry, agoNs / NANOS_PER_MS));
+        final long gapMs = gapNs / NANOS_PER_MS;
+        final long pausedMs = nowNs - pauseEndNs < agoNs + gapNs ? Math.min(pauseMs, gapMs) : 0;
+        return Optional.of(new Ended(gapMs, pausedMs, stalls.longestLaggingMember(), agoNs / NANOS_PER_MS));
     }
 
-    /** Returns a copy of an entry with the length and the symptoms of the present interruption. */
-    JournalEntry addTo(final JournalEntry entry, final long nowNs) {
-        return entry.with(STOPPED, (nowNs - stopNs()) / NANOS_PER_MS)
-                .with(LAGGING, listUnlessZero(lagging))
-                .with(PAUSE, phase != Phase.OPERATIONAL || pauseEndNs - stopNs() > 0 ? pauseMs : 0);
+    /** Returns the length of the present interruption. */
+    long stoppedMs(final long nowNs) {
+        return (nowNs - stopNs()) / NANOS_PER_MS;
+    }
+
+    /** Returns for how long this process was paused in the present interruption. */
+    long pauseMs() {
+        return phase != Phase.OPERATIONAL || pauseEndNs - stopNs() > 0 ? pauseMs : 0;
+    }
+
+    /** Returns the member that lacks a message in the present interruption, or 0. */
+    int lagging() {
+        return lagging;
     }
 
     /** Returns the time without progress that counts as a stall. An idle ring holds its token for less. */
@@ -142,9 +142,5 @@ final class ServiceOutageDetector {
             case CHANGING -> gatherNs - progressNs > stallNs() ? progressNs : gatherNs;
             case NODE_MISSING -> progressNs;
         };
-    }
-
-    private static List<Integer> listUnlessZero(final int nodeId) {
-        return nodeId == 0 ? List.of() : List.of(nodeId);
     }
 }

@@ -1,32 +1,39 @@
 package org.gatun.engine.runtime.journal;
 
-import static org.gatun.engine.journal.JournalField.DROPPED;
-import static org.gatun.engine.journal.JournalField.MEMBERS;
-import static org.gatun.engine.journal.JournalField.PAUSE;
-import static org.gatun.engine.journal.JournalField.RING;
-import static org.gatun.engine.journal.JournalField.STOPPED;
-import static org.gatun.engine.journal.JournalField.TEXT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.gatun.engine.LogCapture;
+import org.gatun.engine.config.model.KnetLink;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.journal.Journal;
+import org.gatun.engine.journal.JournalCodec;
 import org.gatun.engine.journal.JournalEntry;
-import org.gatun.engine.journal.JournalEntry.Kind;
+import org.gatun.engine.journal.JournalEntry.Crash;
+import org.gatun.engine.journal.JournalEntry.Damage;
+import org.gatun.engine.journal.JournalEntry.Exit;
+import org.gatun.engine.journal.JournalEntry.Formed;
+import org.gatun.engine.journal.JournalEntry.FormerName;
+import org.gatun.engine.journal.JournalEntry.PeerExit;
+import org.gatun.engine.journal.JournalEntry.Saved;
+import org.gatun.engine.journal.JournalEntry.Stall;
+import org.gatun.engine.journal.JournalEntry.Start;
+import org.gatun.engine.journal.JournalEntry.Votes;
 import org.gatun.engine.journal.JournalFile;
 import org.gatun.engine.journal.VoteCount;
 import org.gatun.engine.journal.VoteCount.Device;
@@ -35,6 +42,7 @@ import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.stats.RingStallTimer;
 import org.gatun.engine.totem.srp.unicast.ReportExchange;
+import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.worker.WorkerThread;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,13 +72,26 @@ class JournalRecorderTest {
     private long stepMs;
     private RingId ring = RingId.NONE;
     private int[] members;
+    /** The flag that is set on a link, besides that it is connected. */
+    private Map<KnetLink, String> links = Map.of();
 
     @BeforeEach
     void start() {
         stalls = new RingStallTimer();
-        recorder = new JournalRecorder(null, stalls, () -> parameters, this::nowNs, () -> nowMs + stepMs);
+        recorder = new JournalRecorder(linkStatus(), stalls, () -> parameters, this::nowNs, () -> nowMs + stepMs);
         members = NONE;
         form(1, 2, 3);
+    }
+
+    private KnetLinkStatusSource linkStatus() {
+        return (KnetLinkStatusSource) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {KnetLinkStatusSource.class},
+                (_, method, args) -> switch (method.getName()) {
+                    case "all" -> links.keySet().stream().sorted().toList();
+                    case "isRated" -> true;
+                    default -> args[1].equals("connected") || args[1].equals(links.get(args[0])) ? 1L : 0L;
+                });
     }
 
     private long nowNs() {
@@ -142,10 +163,12 @@ class JournalRecorderTest {
         return Journal.parse(recorder.text());
     }
 
-    private List<JournalEntry> entries(final Kind kind) {
-        return journal().entries().stream()
-                .filter(entry -> entry.kind() == kind)
-                .toList();
+    private List<JournalEntry> entries(final Class<? extends JournalEntry> kind) {
+        return journal().entries().stream().filter(kind::isInstance).toList();
+    }
+
+    private static List<String> texts(final List<JournalEntry> entries) {
+        return entries.stream().map(JournalCodec::format).toList();
     }
 
     private List<JournalEntry> saved() {
@@ -153,8 +176,8 @@ class JournalRecorderTest {
         return new JournalFile(directory, 1).read().journal().entries();
     }
 
-    private List<Kind> savedKinds() {
-        return saved().stream().map(JournalEntry::kind).toList();
+    private List<?> savedKinds() {
+        return saved().stream().map(JournalEntry::getClass).toList();
     }
 
     @Test
@@ -169,10 +192,67 @@ class JournalRecorderTest {
         assertEquals(
                 "formed; at 68000; step 60000; ring 1.3; before 1.1; members 1; missing 3 2; stopped 7000; token 3000;"
                         + " quorum no; was yes; votes 1; expected 3; needed 2",
-                journal().entries().get(2).toString());
+                texts(journal().entries()).get(2));
         assertEquals(Optional.of(Instant.ofEpochMilli(61_000)), journal().noQuorumSince());
         assertEquals(journal().noQuorumSince(), journal().missingSince(3));
         assertEquals(Optional.empty(), journal().missingSince(1));
+    }
+
+    private void setLinks(final String toBeta, final String toGamma, final String spareToBeta) {
+        links = Map.of(new KnetLink(2, 0), toBeta, new KnetLink(3, 0), toGamma, new KnetLink(2, 1), spareToBeta);
+        passWithToken(500);
+    }
+
+    /** Releases read this text from the disk and from members, so it must not change. */
+    @Test
+    void shouldWriteEachKindAndFieldAsReleasesDo() throws IOException {
+        Files.writeString(directory.resolve("journal_1"), "noise");
+        recorder.onNodes(List.of(new NodeEntry(0, -1, "omega", List.of(), List.of(), 1)));
+        persist();
+        drain();
+        count(4, Device.VOTING);
+        recorder.onReload(7);
+        recorder.onReloadRefused("a; b");
+        setLinks("in_use", "", "");
+        setLinks("degraded", "overdue", "in_use");
+        passWithoutToken(2000);
+        setLinks("", "overdue", "in_use");
+        recorder.expectExit(2, "too old");
+        recorder.onMemberExited(2);
+        recorder.linksMissing("1-3");
+        stepMs = -2000;
+        lag(3000, 3);
+        recorder.onPause(1600);
+        recorder.onGather(GatherReason.TOKEN_LOST_IN_OPERATIONAL);
+        recorder.onGather(GatherReason.FAILED_TO_RECEIVE);
+        form(1, -1);
+        passWithoutToken(2000);
+        drain();
+        final String now = recorder.text().substring(recorder.text().lastIndexOf("now"));
+        final String saved = savedText().substring(savedText().lastIndexOf("saved"));
+        start();
+        persist();
+        drain();
+        ring = new RingId(-1, 0xab);
+        recorder.onRingFormed(ring, new int[] {1, 3}, NONE, new int[] {2}, NONE);
+        passWithoutToken(2000);
+        nowMs += 100;
+        recorder.onExit("a signal", 0);
+        final String text = savedText() + saved + Journal.SEPARATOR + now;
+        assertEquals(
+                Files.readString(Path.of("src/test/resources/journal-entries.txt"))
+                        .strip(),
+                text.replace(Journal.SEPARATOR, "\n"));
+        assertEquals(
+                text, String.join(Journal.SEPARATOR, texts(Journal.parse(text).entries())));
+    }
+
+    /** Returns the newest text in the file. */
+    private String savedText() throws IOException {
+        drain();
+        final String file = Files.readString(directory.resolve("journal_1"));
+        final int slot = 4096 + (Integer.parseInt(file.split(" ")[2]) % 2 == 0 ? 16 * 1024 : 0);
+        return file.substring(slot, file.indexOf('\n', slot)).split(" ", 4)[3];
     }
 
     @Test
@@ -191,13 +271,13 @@ class JournalRecorderTest {
         passWithToken(100);
         passWithToken(10_000);
         passWithoutToken(2000);
-        assertEquals(2000, journal().entries().getLast().number(STOPPED));
+        assertEquals(2000, journal().entries().getLast().interruption().stoppedMs());
         passWithToken(100);
         assertEquals(
                 "[stall; at 3500; ring 1.1; stopped 2500; pause 1500, stall; at 15600; ring 1.1; stopped 2100]",
-                entries(Kind.STALL).toString());
+                texts(entries(Stall.class)).toString());
         form(1, 2);
-        assertFalse(entries(Kind.FORMED).getLast().has(PAUSE));
+        assertFalse(entries(Formed.class).getLast().interruption().hasPaused());
     }
 
     private void lag(final long ms, final int member) {
@@ -217,7 +297,7 @@ class JournalRecorderTest {
         passWithToken(100);
         assertEquals(
                 "[stall; at 4100; ring 1.1; stopped 3100; lagging 2, stall; at 6300; ring 1.1; stopped 2200]",
-                entries(Kind.STALL).toString());
+                texts(entries(Stall.class)).toString());
         lag(7000, 3);
         form(1, 2);
         assertTrue(recorder.text().contains("missing 3; stopped 7000; lagging 3;"), recorder::text);
@@ -230,7 +310,7 @@ class JournalRecorderTest {
         passWithoutToken(5000);
         parameters = reloaded;
         passWithToken(1);
-        assertEquals(List.of(), entries(Kind.STALL));
+        assertEquals(List.of(), entries(Stall.class));
     }
 
     @Test
@@ -242,7 +322,7 @@ class JournalRecorderTest {
         count(1, Device.ABSTAINING);
         assertEquals(
                 List.of("the quorum device cast its vote", "the quorum device withdrew its vote"),
-                entries(Kind.VOTES).stream().map(entry -> entry.text(TEXT)).toList());
+                entries(Votes.class).stream().map(JournalEntry::text).toList());
         assertEquals(Optional.of(Instant.ofEpochMilli(2000)), journal().noDeviceVoteSince());
     }
 
@@ -254,7 +334,7 @@ class JournalRecorderTest {
         form(1);
         assertEquals(
                 "[peer-exit; at 61000; ring 1.1; node 3; text a ? crash, at 1?]",
-                entries(Kind.PEER_EXIT).toString());
+                texts(entries(PeerExit.class)).toString());
     }
 
     @Test
@@ -271,7 +351,8 @@ class JournalRecorderTest {
         persist();
         drain();
         assertEquals(
-                "[crash; at 62500; ring 1.1; stopped 1500]", entries(Kind.CRASH).toString());
+                "[crash; at 62500; ring 1.1; stopped 1500]",
+                texts(entries(Crash.class)).toString());
     }
 
     @Test
@@ -289,9 +370,16 @@ class JournalRecorderTest {
         form(1);
         end.complete(null);
         assertEquals(
-                List.of(Kind.START, Kind.FORMED, Kind.CRASH, Kind.FORMER_NAME, Kind.START, Kind.FORMED, Kind.EXIT),
+                List.of(
+                        Start.class,
+                        Formed.class,
+                        Crash.class,
+                        FormerName.class,
+                        Start.class,
+                        Formed.class,
+                        Exit.class),
                 savedKinds());
-        assertEquals("gamma", saved().get(3).text(TEXT));
+        assertEquals("gamma", saved().get(3).text());
     }
 
     @Test
@@ -314,12 +402,12 @@ class JournalRecorderTest {
         passWithToken(5000);
         drain();
         assertEquals(2, log.takeIds("journal-not-saved").size(), "one warning each for reading and writing");
-        assertTrue(journal().entries().getLast().has(TEXT));
+        assertFalse(journal().entries().getLast().text().isEmpty());
         assertEquals("data", Files.readString(other));
         Files.delete(path);
         passWithToken(5000);
-        assertEquals(List.of(Kind.DAMAGE, Kind.START, Kind.FORMED, Kind.SAVED), savedKinds());
-        assertFalse(journal().entries().getLast().has(TEXT));
+        assertEquals(List.of(Damage.class, Start.class, Formed.class, Saved.class), savedKinds());
+        assertEquals("", journal().entries().getLast().text());
     }
 
     @Test
@@ -332,14 +420,15 @@ class JournalRecorderTest {
             form(1);
             form(1, 2, 3);
         }
-        final List<String> rings =
-                entries(Kind.FORMED).stream().map(entry -> entry.text(RING)).toList();
+        final List<String> rings = entries(Formed.class).stream()
+                .map(entry -> entry.stamp().ringText())
+                .toList();
         assertEquals(List.of("1.1", "1.2", "1.3", "1.4"), rings.subList(0, 4));
         assertEquals(ring.toString(), rings.getLast());
         assertEquals(
                 805,
                 journal().entries().stream()
-                        .mapToLong(entry -> 1 + entry.number(DROPPED))
+                        .mapToLong(entry -> 1 + entry.stamp().dropped())
                         .sum());
     }
 
@@ -354,7 +443,7 @@ class JournalRecorderTest {
             form(IntStream.range(-128 * i, -128 * (i - 1)).toArray());
             assertTrue(recorder.text().length() <= ReportExchange.MAX_LENGTH);
         }
-        assertEquals(128, entries(Kind.FORMED).getLast().nodes(MEMBERS).size());
+        assertEquals(128, entries(Formed.class).getLast().membership().members().size());
         assertEquals(-13, journal().conflicts().getFirst().nodeId());
     }
 }
