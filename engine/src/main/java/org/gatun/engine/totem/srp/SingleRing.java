@@ -162,7 +162,7 @@ public final class SingleRing implements TransportListener {
             }
             case TotemHeader.MERGE_DETECT -> {
                 ring.counters.membMergeDetectRx++;
-                tokenHandler.onMergeDetect(frame, nowNs);
+                tokenHandler.merges.onMergeDetect(frame, nowNs);
             }
             case TotemHeader.JOIN -> {
                 ring.counters.membJoinRx++;
@@ -275,7 +275,7 @@ public final class SingleRing implements TransportListener {
                 tokenHandler.onMessage(frame, nowNs);
             }
         } else if (membership.predatesOperationalRing(from, McastMessage.ringSeq(frame))) {
-            tokenHandler.startRotationCheck(nowNs);
+            tokenHandler.merges.startRotationCheck(nowNs);
         } else {
             membership.onForeignMcast(from, nowNs);
         }
@@ -321,10 +321,10 @@ public final class SingleRing implements TransportListener {
             case RingTimers.HOLD_RETRANSMIT -> tokenHandler.onHoldTimer(nowNs);
             case RingTimers.PACING -> tokenHandler.onPacingTimer(nowNs);
             case RingTimers.TOKEN_DEFERRAL -> tokenHandler.onDeferralTimer(nowNs);
-            case RingTimers.MERGE_DETECT -> tokenHandler.onMergeTimer(nowNs);
+            case RingTimers.MERGE_DETECT -> tokenHandler.merges.onMergeTimer(nowNs);
             case RingTimers.CONFIRMATION -> tokenHandler.onConfirmationTimer();
             case RingTimers.ACKNOWLEDGEMENT -> tokenHandler.onAcknowledgementTimer();
-            case RingTimers.ROTATION_CHECK -> tokenHandler.onRotationCheckTimer(nowNs);
+            case RingTimers.ROTATION_CHECK -> tokenHandler.merges.onRotationCheckTimer(nowNs);
             case RingTimers.JOIN -> membership.onJoinTimer(nowNs);
             case RingTimers.CONSENSUS -> membership.onConsensusTimer(nowNs);
             case RingTimers.SEND_JOIN -> membership.sendJoinNow(nowNs);

@@ -3,16 +3,11 @@ package org.gatun.engine.transport.knet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
-import java.net.InetSocketAddress;
 import java.util.function.Supplier;
-import org.gatun.engine.config.model.IpAddressFormatter;
-import org.gatun.engine.log.Loggers;
-import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.totem.TransportListener.ReceiveBuffer;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.engine.transport.UdpEndpoint;
-import org.gatun.engine.transport.knet.crypto.FrameCrypto;
 import org.gatun.engine.transport.knet.crypto.FrameSealer;
 import org.gatun.engine.transport.knet.crypto.KeyRing;
 import org.gatun.engine.transport.knet.crypto.SessionKey;
@@ -26,7 +21,6 @@ import org.gatun.engine.transport.knet.link.LinkTable;
 import org.gatun.engine.transport.knet.link.PeerLink;
 import org.gatun.engine.transport.knet.session.SessionManager;
 import org.gatun.natives.memory.SegmentView;
-import org.slf4j.Logger;
 
 /**
  * Decrypts and validates received datagrams, then dispatches messages to a listener and control frames to the
@@ -34,16 +28,12 @@ import org.slf4j.Logger;
  * thread.
  */
 final class FrameReceiver {
-    private static final Logger LOG = Loggers.get("KNET");
-    /** Number of undecryptable datagrams before an error is logged. A few are normal during key rotation. */
-    private static final int DECRYPT_FAILURE_LOG_THRESHOLD = 16;
-
     /** Receives complete messages, whose bytes are valid only during the call. */
     interface Listener {
         void onMessage(int channel, SegmentView bytes, long offset, int length);
     }
 
-    final RejectedSources rejectedSources = new RejectedSources();
+    final RejectionReporter rejections;
 
     private final int nodeId;
     private final LinkTable table;
@@ -72,10 +62,6 @@ final class FrameReceiver {
     private boolean blocksUnlisted;
     private long fragmentKeepNs;
     private long dropped;
-    private int decryptFailures;
-    private final RateLimiter decryptFailureLogLimit = new RateLimiter();
-    private final RateLimiter mismatchLogLimit = new RateLimiter();
-    private final RateLimiter rejectedLogLimit = new RateLimiter();
 
     FrameReceiver(
             final SegmentAllocator memory,
@@ -92,6 +78,7 @@ final class FrameReceiver {
         this.table = table;
         this.sealer = sealer;
         this.keys = sealer.keys();
+        this.rejections = new RejectionReporter(keys);
         this.monitor = monitor;
         this.compression = compression;
         this.ring = ring;
@@ -157,15 +144,11 @@ final class FrameReceiver {
             monitor.onPathFrame(peer, frame, source, nowNs);
             return;
         }
-        final PeerLink link = peer == null
-                ? null
-                : KnetFrame.type(frame) == KnetFrame.DATA
-                        ? linkFrom(peer, source)
-                        : linkOf(peer, frame[KnetFrame.LINK], source);
+        final PeerLink link = peer == null ? null : linkOfFrame(peer, source);
         if (link == null || (key != null && peer != sessionPeer)) {
             dropped++;
             if (link == null && peer != null) {
-                rejectedSources.record(peer.nodeId, RejectedSources.Reason.UNLISTED_ADDRESS, source, nowNs);
+                rejections.sources.record(peer.nodeId, RejectedSources.Reason.UNLISTED_ADDRESS, source, nowNs);
             }
             if (sessionPeer != null && key == null && linkFrom(sessionPeer, source) != null) {
                 sessions.onUnknownKey(sessionPeer, nowNs);
@@ -251,69 +234,27 @@ final class FrameReceiver {
         if (sourceLink != null) {
             undecrypted.add(bytes, offset, length, sourceLink.endpoint, nowNs);
         }
-        if (sourceLink != null
-                && (decodedLength < 0
-                        ? isPlaintextPing(bytes, offset, length)
-                        : isPlaintextOnly() && frame[0] != KnetFrame.VERSION)) {
-            logCryptoMismatch(sourceLink, nowNs);
+        if (sourceLink != null && isCryptoMismatch(bytes, offset, length, decodedLength)) {
+            rejections.onCryptoMismatch(sourceLink, nowNs);
         } else if (decodedLength < 0) {
-            recordWrongKey(sourceLink, nowNs);
-            logDecryptFailure(source, nowNs);
-        } else if (peer != null && KnetFrame.type(frame) != KnetFrame.DATA && rejectedLogLimit.permits(nowNs)) {
-            LOG.warn(
-                    "rx: Packet rejected from {} ({} similar messages suppressed)",
-                    sender(source),
-                    rejectedLogLimit.takeSuppressed());
+            rejections.onDecryptFailure(sourceLink, source, nowNs);
+        } else if (peer != null && KnetFrame.type(frame) != KnetFrame.DATA) {
+            rejections.onUnlistedControlFrame(source, nowNs);
         }
     }
 
-    /** Records a wrong key, unless the source is unknown, or is reachable and so merely changing its key. */
-    private void recordWrongKey(final PeerLink link, final long nowNs) {
-        if (link != null && !link.peer.isReachable()) {
-            rejectedSources.record(link.peer.nodeId, RejectedSources.Reason.WRONG_KEY, link.endpoint, nowNs);
-        }
-    }
-
-    private boolean isPlaintextOnly() {
-        return keys.inUse() == FrameCrypto.CLEAR;
+    /** Returns whether only one of the sender and this node seems to encrypt. */
+    private boolean isCryptoMismatch(
+            final MemorySegment bytes, final long offset, final int length, final int decodedLength) {
+        return decodedLength < 0
+                ? isPlaintextPing(bytes, offset, length)
+                : rejections.isPlaintextOnly() && frame[0] != KnetFrame.VERSION;
     }
 
     private static boolean isPlaintextPing(final MemorySegment bytes, final long offset, final int length) {
         return length == KnetFrame.PING_LENGTH
                 && bytes.get(ValueLayout.JAVA_BYTE, offset) == KnetFrame.VERSION
                 && bytes.get(ValueLayout.JAVA_BYTE, offset + KnetFrame.TYPE) == (byte) KnetFrame.PING;
-    }
-
-    /** Logs that only one end uses crypto. That is normal for a reachable peer while a reload changes the settings. */
-    private void logCryptoMismatch(final PeerLink link, final long nowNs) {
-        final KnetPeer peer = link.peer;
-        recordWrongKey(link, nowNs);
-        if (!peer.isReachable() && mismatchLogLimit.permits(nowNs)) {
-            LOG.error(
-                    "Crypto mismatch: encryption is {} here, but appears to be {} on node {}. Set crypto_cipher and"
-                            + " crypto_hash on all nodes: engines differ in their defaults",
-                    isPlaintextOnly() ? "disabled" : "enabled",
-                    isPlaintextOnly() ? "enabled" : "disabled",
-                    peer.nodeId);
-        }
-    }
-
-    private void logDecryptFailure(final UdpEndpoint source, final long nowNs) {
-        decryptFailures++;
-        if (decryptFailures >= DECRYPT_FAILURE_LOG_THRESHOLD && decryptFailureLogLimit.permits(nowNs)) {
-            // Administrators search for the opening words of both lines, which are libknet's.
-            LOG.error("crypto: Digest does not match");
-            LOG.error(
-                    "rx: Unable to decrypt packet from {} ({} packets since the last report)",
-                    sender(source),
-                    decryptFailures);
-            decryptFailures = 0;
-        }
-    }
-
-    private static String sender(final UdpEndpoint source) {
-        final InetSocketAddress address = source.address();
-        return IpAddressFormatter.of(address.getAddress()) + ':' + address.getPort();
     }
 
     /** Returns the link of any peer with the given source address, or {@code null} if there is none. */
@@ -337,8 +278,12 @@ final class FrameReceiver {
         return null;
     }
 
-    private PeerLink linkOf(final KnetPeer peer, final int number, final UdpEndpoint source) {
-        final PeerLink link = peer.link(number);
+    /** Returns the link on which the decrypted frame has arrived, or {@code null}. Only a control frame names it. */
+    private PeerLink linkOfFrame(final KnetPeer peer, final UdpEndpoint source) {
+        if (KnetFrame.type(frame) == KnetFrame.DATA) {
+            return linkFrom(peer, source);
+        }
+        final PeerLink link = peer.link(frame[KnetFrame.LINK]);
         return link == null || (blocksUnlisted && !link.migration.accepts(source)) ? null : link;
     }
 
@@ -361,9 +306,9 @@ final class FrameReceiver {
         } else if (type == KnetFrame.PROBE_REPLY && length == KnetFrame.PROBE_LENGTH) {
             monitor.onProbeReply(link, frame);
         } else {
-            if (type == KnetFrame.PING && length > KnetFrame.PING_LENGTH && isPlaintextOnly()) {
+            if (type == KnetFrame.PING && length > KnetFrame.PING_LENGTH && rejections.isPlaintextOnly()) {
                 // With a hash but no cipher, a MAC follows the plaintext.
-                logCryptoMismatch(link, nowNs);
+                rejections.onCryptoMismatch(link, nowNs);
             }
             return false;
         }

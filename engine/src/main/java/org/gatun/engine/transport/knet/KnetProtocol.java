@@ -287,7 +287,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
 
     /** Returns the recent reasons for dropping the datagrams of peers; see {@link RejectedSources#format}. */
     public String rejectedSources(final long now) {
-        return receiver.rejectedSources.format(now);
+        return receiver.rejections.sources.format(now);
     }
 
     /** See {@code RingTransport.addressChangeObstacle}. */

@@ -39,8 +39,8 @@ public final class SortQueue {
     }
 
     /**
-     * Stores a frame under a sequence number in range. Any previous frame is freed: only the token's owner may assign
-     * that number.
+     * Stores a frame under a sequence number in range. Any previous frame is freed: only the member that holds the token or a
+     * reservation for that number may assign it.
      */
     public void put(final int seq, final PooledFrame frame) {
         check(inRange(seq), "a stored message is within the window");
