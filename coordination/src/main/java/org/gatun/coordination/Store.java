@@ -204,7 +204,7 @@ public final class Store implements AutoCloseable {
             if (!keys.add(request.key())) {
                 throw new IllegalArgumentException("two writes have the key " + request.key());
             }
-            bytes += new KeyValue(request.key(), 0, request.session(), request.value(), /* isDeleted= */ false)
+            bytes += KeyValue.of(request.key(), 0, request.session(), request.value())
                     .footprint();
         }
         if (bytes > Request.MAX_TRANSACTION_BYTES) {

@@ -64,9 +64,13 @@ final class KeySpace {
         return changes.revision();
     }
 
-    /** Returns the footprint of the reserved keys, or of all others. */
-    long bytes(final boolean isReserved) {
-        return isReserved ? reservedBytes : applicationBytes;
+    /** Returns the footprint of all keys that are not reserved. */
+    long applicationBytes() {
+        return applicationBytes;
+    }
+
+    long reservedBytes() {
+        return reservedBytes;
     }
 
     long growthBy(final KeyValue change) {

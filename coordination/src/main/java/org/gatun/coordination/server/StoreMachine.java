@@ -101,7 +101,7 @@ final class StoreMachine implements StateMachine {
         if (createdIndex == 0) {
             createdIndex = index;
         } else {
-            keys.store(new KeyValue(ReservedKeys.BARRIER, index, "", Wire.EMPTY, /* isDeleted= */ false));
+            keys.store(KeyValue.of(ReservedKeys.BARRIER, index, "", Wire.EMPTY));
             leases.put(ReservedKeys.BARRIER, new Lease(longestMs, index, /* isRevoked= */ true));
         }
         keys.restartHistory(index);
@@ -190,7 +190,7 @@ final class StoreMachine implements StateMachine {
                     return Reply.failure(
                             Status.FULL, "the session already has " + MAX_KEYS_PER_SESSION + " keys or locks");
                 }
-                changes.add(new KeyValue(key, index, write.session(), write.value(), /* isDeleted= */ false));
+                changes.add(KeyValue.of(key, index, write.session(), write.value()));
             } else if (keys.get(key) != null) {
                 keys.ownedBy(key).forEach(owned -> changes.add(KeyValue.deletion(owned, index, key)));
                 changes.add(KeyValue.deletion(key, index, write.session()));
@@ -206,13 +206,14 @@ final class StoreMachine implements StateMachine {
         for (final KeyValue change : changes) {
             growth += keys.growthBy(change);
         }
-        if (growth > 0 && keys.bytes(isReserved) + growth > quota) {
+        final long used = isReserved ? keys.reservedBytes() : keys.applicationBytes();
+        if (growth > 0 && used + growth > quota) {
             return Reply.failure(
                     Status.FULL,
                     isReserved
                             ? "the store has too many sessions and locks"
                             : "the write would exceed the store's quota of " + quota + " bytes, of which "
-                                    + keys.bytes(/* isReserved= */ false)
+                                    + keys.applicationBytes()
                                     + " are in use. Delete keys, or raise the quota of every server");
         }
         final long before = keys.revision();
@@ -244,7 +245,7 @@ final class StoreMachine implements StateMachine {
         try {
             final long sum = (former == null ? 0 : former.number()) + request.argument();
             final byte[] value = Long.toString(sum).getBytes(US_ASCII);
-            return commit(List.of(new KeyValue(request.key(), position.index(), "", value, /* isDeleted= */ false)))
+            return commit(List.of(KeyValue.of(request.key(), position.index(), "", value)))
                     .andThen(() -> Reply.of(sum, List.of()));
         } catch (final NumberFormatException e) {
             return Reply.notANumber(request.key());
@@ -300,12 +301,11 @@ final class StoreMachine implements StateMachine {
                                 .toList());
             case USAGE -> {
                 final byte[] sizes = ByteBuffer.allocate(3 * Long.BYTES)
-                        .putLong(keys.bytes(/* isReserved= */ false))
+                        .putLong(keys.applicationBytes())
                         .putLong(quota())
                         .putLong(longestLeaseMs())
                         .array();
-                yield Reply.of(
-                        keys.revision(), List.of(new KeyValue("", keys.revision(), "", sizes, /* isDeleted= */ false)));
+                yield Reply.of(keys.revision(), List.of(KeyValue.of("", keys.revision(), "", sizes)));
             }
             case GET, PING -> {
                 final KeyValue entry = keys.get(key);

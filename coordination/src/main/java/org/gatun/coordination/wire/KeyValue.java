@@ -18,6 +18,10 @@ public record KeyValue(String key, long revision, String session, byte[] value, 
     /** The heap that an entry takes without its key and value, approximately. */
     private static final int OVERHEAD_BYTES = 192;
 
+    public static KeyValue of(final String key, final long revision, final String session, final byte[] value) {
+        return new KeyValue(key, revision, session, value, /* isDeleted= */ false);
+    }
+
     public static KeyValue deletion(final String key, final long revision, final String session) {
         return new KeyValue(key, revision, session, Wire.EMPTY, /* isDeleted= */ true);
     }
@@ -61,6 +65,6 @@ public record KeyValue(String key, long revision, String session, byte[] value, 
         final int length = in.readInt();
         return length == DELETED
                 ? deletion(key, revision, session)
-                : new KeyValue(key, revision, session, Wire.readBytes(in, length), /* isDeleted= */ false);
+                : KeyValue.of(key, revision, session, Wire.readBytes(in, length));
     }
 }

@@ -96,7 +96,7 @@ final class FrozenMessagesTest {
             messages.put("call-" + op, frameOf(new Call(CLIENT, 24, 22, SEEN, request), Call::write, Call::read));
         }
         final List<KeyValue> entries = List.of(
-                new KeyValue("owned", 25, SESSION, "value".getBytes(US_ASCII), /* isDeleted= */ false),
+                KeyValue.of("owned", 25, SESSION, "value".getBytes(US_ASCII)),
                 new KeyValue("gone", 26, "", Wire.EMPTY, /* isDeleted= */ true));
         for (final Status status : Status.values()) {
             final Reply reply = status == Status.OK ? Reply.of(27, entries) : Reply.failure(status, "why");

@@ -29,7 +29,7 @@ public final class EmbeddedEngine implements AutoCloseable {
     private Engine engine;
     private InProcessEndpoint endpoint;
 
-    /** The application as a host. The defaults of the interface change nothing in its process. */
+    /** Hosts the engine in the application's process, whose signals, scheduling and limits it leaves alone. */
     private record EmbeddedHost(
             Path stateDirectory, IpcTransportType clientTransport, HostResolver resolver, boolean followsPeers)
             implements EngineHost {}

@@ -53,10 +53,13 @@ public interface TransportControl {
     default void onRetransmit() {}
 
     /**
-     * Selects the links for subsequent frames: every link that is up, or those of the link policy. Probes use all
+     * Sends subsequent frames on every link that is up, instead of those of the link policy. Probes use all
      * links, so that they measure the node rather than one of its links. So does a token after {@code token_retransmit}.
      */
-    default void useAllLinks(final boolean all) {}
+    default void useAllLinks() {}
+
+    /** Ends {@link #useAllLinks}. */
+    default void useLinkPolicy() {}
 
     /** Returns the longest time, in milliseconds, for which frames are still dropped after an outage has ended. */
     default int linkRecoveryMs() {

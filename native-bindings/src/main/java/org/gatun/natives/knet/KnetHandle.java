@@ -341,9 +341,13 @@ public final class KnetHandle implements AutoCloseable {
         return LINK_CLEAR.result(handle, (short) hostId, (byte) link);
     }
 
-    /** Enables or disables a link ({@code knet_link_set_enable}). */
-    public int enableLink(final int hostId, final int link, final boolean on) {
-        return LINK_ENABLE.result(handle, (short) hostId, (byte) link, on ? 1 : 0);
+    /** Enables a link ({@code knet_link_set_enable}). */
+    public int enableLink(final int hostId, final int link) {
+        return LINK_ENABLE.result(handle, (short) hostId, (byte) link, 1);
+    }
+
+    public int disableLink(final int hostId, final int link) {
+        return LINK_ENABLE.result(handle, (short) hostId, (byte) link, 0);
     }
 
     /**

@@ -175,7 +175,7 @@ class KnetHandleTest {
         assertEquals(-LinuxAbi.EBUSY, one.knet.removeHost(2));
         assertThrows(LinuxException.class, one.knet::close);
         assertEquals(0, one.knet.setForwarding(false));
-        assertEquals(0, one.knet.enableLink(2, 0, /* on= */ false));
+        assertEquals(0, one.knet.disableLink(2, 0));
         assertEquals(0, one.knet.clearLink(2, 0));
         assertEquals(0, one.knet.removeHost(2));
         assertEquals(0, one.knet.removeDataFd(one.fd));
@@ -292,7 +292,7 @@ class KnetHandleTest {
                 assertEquals(0, knet.setPingTimers(peer, 0, 200, 2000, 2048));
                 assertEquals(-LinuxAbi.EINVAL, knet.setPingTimers(peer, 0, 0, 2000, 2048));
                 assertEquals(0, knet.setPongCount(peer, 0, 1));
-                assertEquals(0, knet.enableLink(peer, 0, /* on= */ true));
+                assertEquals(0, knet.enableLink(peer, 0));
             }
         }
 
@@ -351,7 +351,7 @@ class KnetHandleTest {
         @Override
         public void close() {
             for (final int peer : peers) {
-                knet.enableLink(peer, 0, /* on= */ false);
+                knet.disableLink(peer, 0);
                 knet.clearLink(peer, 0);
                 knet.removeHost(peer);
             }

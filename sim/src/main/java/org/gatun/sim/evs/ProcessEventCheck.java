@@ -22,7 +22,7 @@ final class ProcessEventCheck {
         ring = new RingDeliveries(report);
     }
 
-    /** Runs the pass. {@code settled} is whether every process that has not failed has settled. */
+    /** Checks this process's events in order. {@code settled} is whether every process that has not failed has settled. */
     void run(final boolean settled) {
         for (final TraceEvent event : process.events) {
             checkIndex(event);

@@ -59,7 +59,7 @@ final class RandomSchedule {
             case 15, 16 -> disturb();
             case 17 -> {
                 end(fault -> is(fault, FaultKind.SLOW_CPU, node));
-                beginIf(/* possible= */ true, Fault.ofNode(FaultKind.SLOW_CPU, node, random.nextInt(400)));
+                inject(Fault.ofNode(FaultKind.SLOW_CPU, node, random.nextInt(400)));
             }
             case 18 ->
                 actIf(
@@ -67,7 +67,7 @@ final class RandomSchedule {
                         FaultKind.CLOCK_JUMP,
                         node,
                         1 + random.nextInt(random.nextBoolean() ? 10 : 5000));
-            case 19 -> beginIf(/* possible= */ true, Fault.ofNode(FaultKind.DISK_FULL, node, 0));
+            case 19 -> inject(Fault.ofNode(FaultKind.DISK_FULL, node, 0));
             case 20 -> actIf(runs, random.nextBoolean() ? FaultKind.CLIENT_LEAVE : FaultKind.CLIENT_CRASH, node, 0);
             case 21 -> actIf(runs, FaultKind.INTERFACE_CHANGE, node, 0);
             default -> end(fault -> fault.kind().isNetworkFault());
@@ -96,7 +96,7 @@ final class RandomSchedule {
         final boolean all = random.nextBoolean();
         end(fault -> all && fault.kind().isNetworkFault() && fault.level() > 0);
         degradation(Fault.paths(nodes, (_, _) -> all || random.nextInt(nodes) == 0), scenario.corrupts(), random)
-                .forEach(fault -> beginIf(/* possible= */ true, fault));
+                .forEach(fault -> inject(fault));
     }
 
     /** Returns {@link Fault#OPEN} faults that lose, duplicate, delay, reorder or corrupt frames on some of the paths. */
@@ -122,8 +122,12 @@ final class RandomSchedule {
 
     private void beginIf(final boolean possible, final Fault fault) {
         if (possible) {
-            faults.add(fault.during(nowMs, Fault.OPEN));
+            inject(fault);
         }
+    }
+
+    private void inject(final Fault fault) {
+        faults.add(fault.during(nowMs, Fault.OPEN));
     }
 
     private void actIf(final boolean possible, final FaultKind kind, final int node, final int level) {

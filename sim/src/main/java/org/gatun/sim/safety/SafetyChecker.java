@@ -222,10 +222,8 @@ public final class SafetyChecker {
                     })
                     .reduce(partition.startMs() + cluster.holdMs() + cluster.retransmitMs(), Long::sum);
             final long deadlineMs = lastTokenMs + cluster.exclusionMs() + cluster.consensusMs() + deviceMs + SLACK_MS;
-            if (history.standIns.contains(node)
-                    || isQuorum(side)
-                    || 2 * votes(side) == votes(nodes)
-                    || deadlineMs >= partition.endMs()) {
+            final boolean mayKeepQuorum = isQuorum(side) || 2 * votes(side) == votes(nodes);
+            if (history.standIns.contains(node) || mayKeepQuorum || deadlineMs >= partition.endMs()) {
                 continue;
             }
             exercised.add(Invariant.FENCING_DEADLINE);
@@ -237,10 +235,12 @@ public final class SafetyChecker {
 
     private boolean isCleanSplit() {
         final Fault fault = faults.getFirst();
-        return faults.size() == 1
-                && isPartition(fault)
-                && fault.kind() != FaultKind.PAUSE
-                && fault.endMs() - fault.startMs() >= cluster.settlingMs();
+        final boolean splitsNetwork = isPartition(fault) && fault.kind() != FaultKind.PAUSE;
+        return faults.size() == 1 && splitsNetwork && outlastsSettling(fault);
+    }
+
+    private boolean outlastsSettling(final Fault fault) {
+        return fault.endMs() - fault.startMs() >= cluster.settlingMs();
     }
 
     /** Returns true if the fault blocks its paths both ways, and no third node reaches both ends of any. */
@@ -281,12 +281,10 @@ public final class SafetyChecker {
         final List<Fault> others = faults.stream()
                 .filter(fault -> !fault.kind().stopsEngine() && !isCondition(fault))
                 .toList();
-        if (alive.size() == nodes.size()
-                || starved
-                || overflows()
-                || (!cluster.allGatun() && faults.stream().anyMatch(SafetyChecker::isDelay))
-                || others.size() > 1
-                || !others.stream().allMatch(this::isLastingPartition)) {
+        final boolean delaysCMember = !cluster.allGatun() && faults.stream().anyMatch(SafetyChecker::isDelay);
+        final boolean isUnbounded = starved || overflows() || delaysCMember;
+        final boolean hasStableSides = others.size() <= 1 && others.stream().allMatch(this::isLastingPartition);
+        if (alive.size() == nodes.size() || isUnbounded || !hasStableSides) {
             return;
         }
         exercised.add(Invariant.BOUNDED_JOIN);
@@ -299,13 +297,13 @@ public final class SafetyChecker {
 
     /** An attacker that resends encrypted frames bridges a cut, because it also records those that are lost. */
     private boolean isLastingPartition(final Fault fault) {
-        return fault.kind() == FaultKind.CUT
-                && isPartition(fault)
-                && fault.startMs() <= history.lastRestartMs()
-                && fault.endMs() >= history.lastRestartMs() + cluster.settlingMs()
-                && faults.stream()
-                        .noneMatch(other -> other.kind() == FaultKind.REPLAY
-                                || (other.kind() == FaultKind.REPLAY_LOOP && other.size() > 0));
+        final boolean coversRestart = fault.startMs() <= history.lastRestartMs()
+                && fault.endMs() >= history.lastRestartMs() + cluster.settlingMs();
+        final boolean isBridged = faults.stream()
+                .anyMatch(other -> other.kind() == FaultKind.REPLAY
+                        || (other.kind() == FaultKind.REPLAY_LOOP && other.size() > 0));
+        final boolean isCut = fault.kind() == FaultKind.CUT && isPartition(fault);
+        return isCut && coversRestart && !isBridged;
     }
 
     /**
@@ -313,9 +311,12 @@ public final class SafetyChecker {
      * that a few lost pings cost the token, with or without a reload.
      */
     private void checkReload() {
-        if (faults.stream().noneMatch(fault -> fault.kind().isReload())
-                || !faults.stream().allMatch(fault -> fault.kind().isReload() || isCondition(fault))
-                || (!cluster.allGatun() && faults.stream().anyMatch(fault -> fault.kind() == FaultKind.LOSS))) {
+        final boolean hasOnlyReloads =
+                faults.stream().anyMatch(fault -> fault.kind().isReload())
+                        && faults.stream().allMatch(fault -> fault.kind().isReload() || isCondition(fault));
+        final boolean losesPingsOfCMember =
+                !cluster.allGatun() && faults.stream().anyMatch(fault -> fault.kind() == FaultKind.LOSS);
+        if (!hasOnlyReloads || losesPingsOfCMember) {
             return;
         }
         exercised.add(Invariant.HARMLESS_RELOAD);
@@ -378,11 +379,13 @@ public final class SafetyChecker {
         for (final Fault fault : faults) {
             final long endMs = fault.endMs() - history.startMs();
             final boolean doLinksReturnInTime = cluster.allGatun() || endMs <= cluster.longestLibknetOutageMs();
+            final boolean isLateRestart = !fault.kind().leavesRing() && endMs > cluster.settlingMs();
+            final boolean leavesAnotherLink =
+                    faults.size() == 1 && fault.kind().isTotal() && fault.link() != Fault.ALL_LINKS;
+            final boolean endsInTime = isShortOutage(fault) && doLinksReturnInTime;
             final boolean tolerated = fault.kind().stopsEngine()
-                    ? faults.size() > 1 && !fault.kind().leavesRing() && endMs > cluster.settlingMs()
-                    : fault.paths().isEmpty()
-                            || (isShortOutage(fault) && doLinksReturnInTime)
-                            || (faults.size() == 1 && fault.kind().isTotal() && fault.link() != Fault.ALL_LINKS);
+                    ? faults.size() > 1 && isLateRestart
+                    : fault.paths().isEmpty() || endsInTime || leavesAnotherLink;
             if (!tolerated) {
                 return;
             }
@@ -417,10 +420,9 @@ public final class SafetyChecker {
             if (!quorum.quorate() && bystanders.contains(quorum.node()) && !isCausedByStops(quorum)) {
                 violate(Invariant.NO_BYSTANDERS, "node " + quorum.node() + " loses quorum" + at(quorum.timeMs()));
             }
-            if (quorum.quorate()
-                    && !quorum.members().containsAll(bystanders)
-                    && !cluster.twoNode()
-                    && !hasRival(quorum)) {
+            final boolean isQuorateWithoutBystander =
+                    quorum.quorate() && !quorum.members().containsAll(bystanders);
+            if (isQuorateWithoutBystander && !cluster.twoNode() && !hasRival(quorum)) {
                 violate(
                         Invariant.NO_BYSTANDERS,
                         "node " + quorum.node() + " is quorate in " + quorum.members() + at(quorum.timeMs())
@@ -445,22 +447,20 @@ public final class SafetyChecker {
                 .filter(view -> view.members().containsAll(members))
                 .mapToLong(view -> view.timeMs() - 1)
                 .reduce(last.timeMs(), Math::max);
-        return (hasRival(lost) || !isQuorum(lost.members()))
-                && last.members().stream()
-                        .filter(node -> !lost.members().contains(node))
-                        .allMatch(node -> faults.stream()
-                                .anyMatch(
-                                        f -> f.stops(node) && f.startMs() >= sinceMs && f.startMs() <= lost.timeMs()));
+        final boolean haveMissingNodesStopped = members.stream()
+                .filter(node -> !lost.members().contains(node))
+                .allMatch(node -> faults.stream()
+                        .anyMatch(f -> f.stops(node) && f.startMs() >= sinceMs && f.startMs() <= lost.timeMs()));
+        return (hasRival(lost) || !isQuorum(lost.members())) && haveMissingNodesStopped;
     }
 
     /** Returns true if a quorum device chooses between this ring and another, because a restart came too late to merge. */
     private boolean hasRival(final Quorum ring) {
-        return cluster.device()
-                && !isMajority(ring.members())
-                && faults.stream()
-                        .anyMatch(f -> f.kind().stopsEngine()
-                                && f.endMs() <= ring.timeMs()
-                                && f.endMs() > ring.timeMs() - cluster.tokenMs());
+        final boolean hasLateRestart = faults.stream()
+                .anyMatch(f -> f.kind().stopsEngine()
+                        && f.endMs() <= ring.timeMs()
+                        && f.endMs() > ring.timeMs() - cluster.tokenMs());
+        return cluster.device() && !isMajority(ring.members()) && hasLateRestart;
     }
 
     /**
@@ -493,10 +493,8 @@ public final class SafetyChecker {
         final List<List<Integer>> best = bestCliques((a, b) -> !fault.separates(a, b));
         // A paused node forms no ring, whatever its votes.
         best.removeIf(clique -> fault.kind() == FaultKind.PAUSE && !Collections.disjoint(clique, fault.culprits()));
-        if (!fault.isTotal()
-                || fault.endMs() - fault.startMs() < cluster.settlingMs()
-                || best.isEmpty()
-                || !isQuorum(best.getFirst())) {
+        final boolean leavesQuorum = !best.isEmpty() && isQuorum(best.getFirst());
+        if (!fault.isTotal() || !outlastsSettling(fault) || !leavesQuorum) {
             return;
         }
         exercised.add(Invariant.MOST_VOTES);
@@ -534,8 +532,8 @@ public final class SafetyChecker {
             final List<View> views = history.views.stream()
                     .filter(view -> view.node() == node && view.timeMs() < fault.endMs())
                     .toList();
-            if (views.size() > maxViews(fault)
-                    || (fault.isTotal() && !views.isEmpty() && views.getLast().timeMs() > settledMs)) {
+            final boolean hasLateView = !views.isEmpty() && views.getLast().timeMs() > settledMs;
+            if (views.size() > maxViews(fault) || (fault.isTotal() && hasLateView)) {
                 violate(
                         Invariant.VIEWS_SETTLE,
                         "node " + node + " installs " + views.size() + " views during the fault, the last"
@@ -689,11 +687,10 @@ public final class SafetyChecker {
 
     /** If the survivors of one kill have a quorum of their own, all report their ring within {@link #FAILOVER_MS}. */
     private void checkFailover(final Fault fault) {
-        if (fault.kind() != FaultKind.KILL
-                || fault.culprits().size() > 1
-                || !cluster.fastFailover()
-                || (!cluster.twoNode() && !isMajority(alive))
-                || fault.endMs() - fault.startMs() < FAILOVER_MS) {
+        final boolean isNoticedKill =
+                fault.kind() == FaultKind.KILL && fault.culprits().size() <= 1 && cluster.fastFailover();
+        final boolean leavesQuorum = cluster.twoNode() || isMajority(alive);
+        if (!isNoticedKill || !leavesQuorum || fault.endMs() - fault.startMs() < FAILOVER_MS) {
             return;
         }
         exercised.add(Invariant.FAST_FAILOVER);

@@ -77,7 +77,7 @@ public final class LatencyTool extends AdminTool {
             }
             throw e;
         }
-        // Gatun's link report has the round trips of recent pings. Its statistics average those since its start.
+        // Read Gatun's link report too: it has recent round trips, whereas the statistics average all since the start.
         final EngineState engine = atStart.isGatun() ? readEngine(EngineSnapshotReader.Extra.CLUSTER) : readEngine();
         final LatencyReport report = new LatencyReport(result, engine);
         if (isJson) {

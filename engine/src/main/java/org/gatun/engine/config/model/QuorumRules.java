@@ -157,9 +157,9 @@ final class QuorumRules {
                     DEVICE_VOTES,
                     "must leave at least 2 of the " + configuredExpected + " expected_votes to the nodes");
         } else if (configuredExpected != 0) {
-            disableDeviceIf(/* hasConflict= */ true, DEVICE_VOTES, "is required if expected_votes is set");
+            disableDevice(DEVICE_VOTES, "is required if expected_votes is set");
         } else if (nodelistVotes != nodes.size()) {
-            disableDeviceIf(/* hasConflict= */ true, DEVICE_VOTES, "is required unless each node has one vote");
+            disableDevice(DEVICE_VOTES, "is required unless each node has one vote");
         } else {
             deviceVotes = nodes.size() - 1;
             expected += deviceVotes;
@@ -176,9 +176,13 @@ final class QuorumRules {
 
     private void disableDeviceIf(final boolean hasConflict, final String key, final String text) {
         if (hasConflict) {
-            report(ERROR, key, text);
-            canDeviceOperate = false;
+            disableDevice(key, text);
         }
+    }
+
+    private void disableDevice(final String key, final String text) {
+        report(ERROR, key, text);
+        canDeviceOperate = false;
     }
 
     /** Compares the expected votes with the total of the nodelist and the quorum device. */

@@ -98,7 +98,7 @@ final class ExtraInfo {
         infos.compute(nodeId, (_, _) -> info.length == 0 ? null : info);
         final VoteNode node = count.find(nodeId);
         if (node != null) {
-            node.set(VoteNode.FLAG_QDEVICE_EXTRA_INFO, info.length > 0);
+            node.assign(VoteNode.FLAG_QDEVICE_EXTRA_INFO, info.length > 0);
         }
     }
 

@@ -66,7 +66,7 @@ final class Qdevice {
         if (count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED) && count.us.is(VoteNode.FLAG_QDEVICE_ALIVE)) {
             awaited = !context.control().isEvicted();
             if (!awaited) {
-                count.us.set(VoteNode.FLAG_QDEVICE_CAST_VOTE, /* on= */ false);
+                count.us.clear(VoteNode.FLAG_QDEVICE_CAST_VOTE);
             }
             timer.start(settings.syncTimeoutMs() * MS);
         }
@@ -120,7 +120,7 @@ final class Qdevice {
         }
         CsError result = CsError.EXIST;
         if (requestedName.equals(name)) {
-            count.us.set(VoteNode.FLAG_QDEVICE_REGISTERED, /* on= */ true);
+            count.us.set(VoteNode.FLAG_QDEVICE_REGISTERED);
             messages.sendNodeInfo(count.device);
             messages.sendNodeInfo(count.us);
             result = CsError.OK;
@@ -146,7 +146,7 @@ final class Qdevice {
         if (result == CsError.OK) {
             timer.cancel();
             endWait();
-            count.us.set(VoteNode.FLAGS_OF_QDEVICE, /* on= */ false);
+            count.us.clear(VoteNode.FLAGS_OF_QDEVICE);
             extraInfo.withdraw();
             messages.sendNodeInfo(count.us);
             result = messages.sendUnregister(name) ? CsError.OK : CsError.NO_RESOURCES;
@@ -170,8 +170,8 @@ final class Qdevice {
         }
         if (result == CsError.OK) {
             final int before = count.us.flags;
-            count.us.set(VoteNode.FLAG_QDEVICE_ALIVE, /* on= */ true);
-            count.us.set(VoteNode.FLAG_QDEVICE_CAST_VOTE, request.getInt(VoteQuorumMessages.POLL_CAST_VOTE) != 0);
+            count.us.set(VoteNode.FLAG_QDEVICE_ALIVE);
+            count.us.assign(VoteNode.FLAG_QDEVICE_CAST_VOTE, request.getInt(VoteQuorumMessages.POLL_CAST_VOTE) != 0);
             if (count.us.flags != before) {
                 messages.sendNodeInfo(count.us);
             }
@@ -186,7 +186,7 @@ final class Qdevice {
         if (result == CsError.OK) {
             final boolean allow = request.getInt(VoteQuorumMessages.MASTER_WINS_ALLOW) != 0;
             if (count.us.is(VoteNode.FLAG_QDEVICE_MASTER_WINS) != allow) {
-                count.us.set(VoteNode.FLAG_QDEVICE_MASTER_WINS, allow);
+                count.us.assign(VoteNode.FLAG_QDEVICE_MASTER_WINS, allow);
                 messages.sendNodeInfo(count.us);
             }
             count.masterWinsAllowed = allow;
@@ -215,7 +215,7 @@ final class Qdevice {
         endWait();
         if (count.us.is(VoteNode.FLAG_QDEVICE_ALIVE)) {
             LOGGER.error("lost contact with quorum device {}", name);
-            count.us.set(VoteNode.FLAG_QDEVICE_ALIVE | VoteNode.FLAG_QDEVICE_CAST_VOTE, /* on= */ false);
+            count.us.clear(VoteNode.FLAG_QDEVICE_ALIVE | VoteNode.FLAG_QDEVICE_CAST_VOTE);
             messages.sendNodeInfo(count.us);
         }
     }

@@ -305,7 +305,7 @@ final class QuorumCalculator {
 
     void setWaitForAllStatus(final boolean waiting) {
         waitForAllStatus = waiting;
-        us.set(VoteNode.FLAG_WFA_STATUS, waiting);
+        us.assign(VoteNode.FLAG_WFA_STATUS, waiting);
         config.put("runtime.votequorum.wait_for_all_status", ConfigValue.ofU8(waiting ? 1 : 0));
     }
 
@@ -326,7 +326,7 @@ final class QuorumCalculator {
             if (quorum <= total) {
                 recordLowestAndHighestIds();
             }
-            us.set(VoteNode.FLAG_QUORATE, quorate);
+            us.assign(VoteNode.FLAG_QUORATE, quorate);
             if (settings.waitForAll()) {
                 setWaitForAllStatus(!quorate);
             }

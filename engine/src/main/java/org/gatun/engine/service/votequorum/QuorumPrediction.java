@@ -40,7 +40,7 @@ public record QuorumPrediction(int quorum, int votes) {
             }
         }
         count.device.votes = Math.max(0, votes.device());
-        count.us.set(
+        count.us.assign(
                 VoteNode.FLAG_QDEVICE_CAST_VOTE,
                 deviceVotes && settings.device() != null && settings.device().canOperate());
         final QuorumCalculator.Tally tally = count.calculate(QuorumCalculator.Mode.ALLOW_DECREASE, 0);

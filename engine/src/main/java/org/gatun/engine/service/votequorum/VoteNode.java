@@ -35,7 +35,15 @@ final class VoteNode {
         return (flags & flag) != 0;
     }
 
-    void set(final int flag, final boolean on) {
-        flags = on ? flags | flag : flags & ~flag;
+    void set(final int flag) {
+        flags |= flag;
+    }
+
+    void clear(final int flag) {
+        flags &= ~flag;
+    }
+
+    void assign(final int flag, final boolean isSet) {
+        flags = isSet ? flags | flag : flags & ~flag;
     }
 }

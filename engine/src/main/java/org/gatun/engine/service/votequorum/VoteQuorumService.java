@@ -119,8 +119,13 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         if (count.settings.expectedVotesTracking()) {
             count.setTrackingBarrier(trackingFile.load());
         }
+        final boolean isTieBreakerConfigured = config.getU8("quorum.auto_tie_breaker", 0) != 0;
+        applySettings();
         // C corosync creates this key at startup only if the tie breaker is configured.
-        applySettings(config.getU8("quorum.auto_tie_breaker", 0) != 0);
+        if (isTieBreakerConfigured) {
+            publishTieBreaker();
+        }
+        publishTwoNode();
         if (count.settings.waitForAll()) {
             count.setWaitForAllStatus(true);
         }
@@ -174,7 +179,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     @Override
     public void stop() {
         if (count.settings.allowDownscale()) {
-            count.us.set(VoteNode.FLAG_LEAVING, /* on= */ true);
+            count.us.set(VoteNode.FLAG_LEAVING);
             messages.sendNodeInfo(count.us);
         }
     }
@@ -214,7 +219,9 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         final int votes = count.us.votes;
         final int expected = count.us.expectedVotes;
         final int configured = configuredVotes;
-        applySettings(/* publishesTieBreaker= */ true);
+        applySettings();
+        publishTieBreaker();
+        publishTwoNode();
         messages.sendNodeInfo(count.us);
         // If the votes of several nodes fell before any had lowered the quorum, it would be lost for a moment.
         messages.append(() -> {
@@ -235,7 +242,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         messages.sendReconfigure(count.us.id, configuredVotes, VoteMessages.PARAM_EXPECTED_VOTES);
     }
 
-    private void applySettings(final boolean publishesTieBreaker) {
+    private void applySettings() {
         final boolean hasDevice = count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED);
         final QuorumSettings settings = QuorumSettings.of(
                 config, new QuorumSettings.EngineState(hasDevice, count.hasSeenWeightedNode, count.trackingBarrier));
@@ -261,11 +268,16 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
             qdevice.configure(device);
             config.put("runtime.votequorum.qdevice_can_operate", ConfigValue.ofU8(device.canOperate() ? 1 : 0));
         }
-        if (publishesTieBreaker) {
-            final int type = settings.tieBreaker().type();
-            config.put("runtime.votequorum.atb_type", ConfigValue.ofU32(type));
-        }
-        config.put("runtime.votequorum.two_node", ConfigValue.ofU8(settings.twoNode() ? 1 : 0));
+    }
+
+    private void publishTieBreaker() {
+        config.put(
+                "runtime.votequorum.atb_type",
+                ConfigValue.ofU32(count.settings.tieBreaker().type()));
+    }
+
+    private void publishTwoNode() {
+        config.put("runtime.votequorum.two_node", ConfigValue.ofU8(count.settings.twoNode() ? 1 : 0));
     }
 
     // ---- executive messages
@@ -359,13 +371,10 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
             count.hasSeenWeightedNode = true;
             lastManStandingTimer.cancel();
         }
-        final boolean hasChanged = isNew
-                || node == count.us
-                || node.is(VoteNode.FLAG_FIRST)
-                || votes != oldVotes
-                || node.expectedVotes != oldExpected
-                || node.flags != oldFlags
-                || node.state != oldState;
+        final boolean hasOtherVotes = votes != oldVotes || node.expectedVotes != oldExpected;
+        final boolean hasOtherStatus = node.flags != oldFlags || node.state != oldState;
+        final boolean isAlwaysCounted = isNew || node == count.us || node.is(VoteNode.FLAG_FIRST);
+        final boolean hasChanged = isAlwaysCounted || hasOtherVotes || hasOtherStatus;
         if (hasChanged && recount == Recount.NOW) {
             final Mode ifStaying = isAuthoritative ? Mode.ALLOW_DECREASE : Mode.NO_DECREASE;
             count.recalculate(isLeaving ? Mode.BY_CURRENT_NODES : ifStaying);
@@ -443,15 +452,14 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         }
         count.areAllWaiting = true;
         if (members.length > 1) {
-            count.us.set(VoteNode.FLAG_FIRST, /* on= */ false);
+            count.us.clear(VoteNode.FLAG_FIRST);
         }
         setMembers(members);
         count.ringId = ring;
-        if (count.isLastManStanding()
-                && ((members.length >= count.quorum && someLeft)
-                        || (members.length <= count.quorum
-                                && count.settings.tieBreaker().isOn()
-                                && count.hasLowest()))) {
+        final boolean hasShrunkToQuorum = members.length >= count.quorum && someLeft;
+        final boolean mayWinTie =
+                members.length <= count.quorum && count.settings.tieBreaker().isOn() && count.hasLowest();
+        if (count.isLastManStanding() && (hasShrunkToQuorum || mayWinTie)) {
             lastManStandingTimer.start(count.settings.lastManStandingWindowMs() * MS);
         }
         qdevice.onSyncInit();

@@ -67,10 +67,9 @@ final class VoteRequestHandler {
     void setExpected(final ConnectedClient client, final MessageReader request) {
         final int votes = request.getInt(VoteQuorumMessages.ARGUMENT);
         final QuorumCalculator.Tally tally = count.calculate(QuorumCalculator.Mode.ALLOW_DECREASE, votes);
-        if (votes <= 0
-                || tally.quorum() < tally.totalVotes() / 2
-                || votes < tally.totalVotes()
-                || (count.quorate && tally.quorum() > tally.totalVotes())) {
+        final boolean isTooLow = votes <= 0 || votes < tally.totalVotes() || tally.quorum() < tally.totalVotes() / 2;
+        final boolean wouldLoseQuorum = count.quorate && tally.quorum() > tally.totalVotes();
+        if (isTooLow || wouldLoseQuorum) {
             reply(client, CsError.INVALID_PARAM);
             return;
         }

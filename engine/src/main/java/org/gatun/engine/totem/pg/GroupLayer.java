@@ -191,7 +191,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
             packer.flush();
         }
         packer.queue = ordinary;
-        unpacker.onSynchronisation(/* begins= */ false);
+        unpacker.onSynchronisationEnd();
         endsSynchronisation = true;
     }
 
@@ -253,7 +253,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
 
     @Override
     public void onSynchronisation() {
-        unpacker.onSynchronisation(/* begins= */ true);
+        unpacker.onSynchronisationBegin();
     }
 
     @Override

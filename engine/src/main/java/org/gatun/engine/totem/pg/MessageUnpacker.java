@@ -50,8 +50,12 @@ final class MessageUnpacker {
         listener.onConfigurationChange(transitional, ringId, members, left, joined);
     }
 
-    void onSynchronisation(final boolean begins) {
-        phase = begins ? 1 : 0;
+    void onSynchronisationBegin() {
+        phase = 1;
+    }
+
+    void onSynchronisationEnd() {
+        phase = 0;
     }
 
     void onPacket(final Frame next) {

@@ -356,9 +356,15 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
     }
 
     @Override
-    public void useAllLinks(final boolean all) {
+    public void useAllLinks() {
         sender.flush();
-        table.useAllLinks(all);
+        table.useAllLinks();
+    }
+
+    @Override
+    public void useLinkPolicy() {
+        sender.flush();
+        table.useLinkPolicy();
     }
 
     @Override

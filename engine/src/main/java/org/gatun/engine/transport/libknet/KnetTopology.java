@@ -206,7 +206,7 @@ final class KnetTopology {
         }
         paths.add(path);
         tune(path, link);
-        check("knet_link_set_enable", path, knet.enableLink(node, path.link, /* on= */ true));
+        check("knet_link_set_enable", path, knet.enableLink(node, path.link));
         publishLinks();
     }
 
@@ -225,7 +225,7 @@ final class KnetTopology {
     }
 
     private void remove(final Path path) {
-        check("knet_link_set_enable", path, knet.enableLink(path.nodeId, path.link, /* on= */ false));
+        check("knet_link_set_enable", path, knet.disableLink(path.nodeId, path.link));
         check("knet_link_clear_config", path, knet.clearLink(path.nodeId, path.link));
         paths.remove(path);
         publishLinks();

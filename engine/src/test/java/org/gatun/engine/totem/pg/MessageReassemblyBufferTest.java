@@ -117,12 +117,12 @@ final class MessageReassemblyBufferTest {
     @Test
     void shouldReassembleEachPhaseSeparately() {
         final byte[] message = RecordingPacketReceiver.message(1);
-        node.unpacker.onSynchronisation(/* begins= */ false);
+        node.unpacker.onSynchronisationEnd();
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.unpacker.onSynchronisation(/* begins= */ true);
+        node.unpacker.onSynchronisationBegin();
         node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(2)));
         assertEquals(1, node.messages.size());
-        node.unpacker.onSynchronisation(/* begins= */ false);
+        node.unpacker.onSynchronisationEnd();
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(List.of(1, 1), lengths());
     }

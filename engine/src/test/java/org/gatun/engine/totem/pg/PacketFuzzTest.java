@@ -61,7 +61,13 @@ final class PacketFuzzTest {
                             sender,
                             RecordingPacketReceiver.packetOf(input.u8(), input.u8(), new byte[input.u16() % 65_000]),
                             opcode);
-                case 5 -> node.unpacker.onSynchronisation((opcode & BIG) != 0);
+                case 5 -> {
+                    if ((opcode & BIG) != 0) {
+                        node.unpacker.onSynchronisationBegin();
+                    } else {
+                        node.unpacker.onSynchronisationEnd();
+                    }
+                }
                 case 6 ->
                     node.unpacker.onConfigurationChange(
                             /* transitional= */ true, new RingId(1, 8), new int[] {1}, new int[] {sender}, new int[0]);

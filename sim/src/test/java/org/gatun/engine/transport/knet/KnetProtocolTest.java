@@ -222,7 +222,11 @@ class KnetProtocolTest {
         final Node two = new Node(2, totem);
         cluster.run(2000);
         for (final boolean all : new boolean[] {true, false}) {
-            one.knet.useAllLinks(all);
+            if (all) {
+                one.knet.useAllLinks();
+            } else {
+                one.knet.useLinkPolicy();
+            }
             one.multicast(100, 1);
             assertEquals(
                     all ? 2 : 1,

@@ -492,7 +492,7 @@ class LinkQualityTest {
         drops = datagram -> datagram.link() == 0 && chance(40);
         runWithHints(1000);
         assertEquals(List.of(List.of(1), List.of(1)), List.of(send(100), send(100)));
-        one.knet.useAllLinks(/* all= */ true);
+        one.knet.useAllLinks();
         assertEquals(List.of(0, 1), send(100));
     }
 

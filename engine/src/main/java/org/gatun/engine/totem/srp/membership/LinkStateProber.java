@@ -252,9 +252,9 @@ final class LinkStateProber {
                 length = other.encode(bytes, length);
             }
         }
-        ring.network.useAllLinks(/* all= */ true);
+        ring.network.useAllLinks();
         ring.multicastToOthers(bytes, length);
-        ring.network.useAllLinks(/* all= */ false);
+        ring.network.useLinkPolicy();
         dueNs = nowNs + detector.intervalNs();
         earliestNs = nowNs + holdDownNs(length);
     }

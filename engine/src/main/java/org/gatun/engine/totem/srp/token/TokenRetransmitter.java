@@ -104,9 +104,11 @@ public final class TokenRetransmitter {
         }
         ring.transport.discardPendingSends();
         // The link in use may be dead, or the successor may have removed it, for longer than the token can wait.
-        ring.network.useAllLinks(ring.offers(ProtocolExtension.FAST_RETRANSMIT));
+        if (ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
+            ring.network.useAllLinks();
+        }
         send(nowNs);
-        ring.network.useAllLinks(/* all= */ false);
+        ring.network.useLinkPolicy();
     }
 
     /** Sends the stored token, and restarts the period of {@code token_retransmit}. */

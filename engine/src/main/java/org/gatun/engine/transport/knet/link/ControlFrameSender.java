@@ -47,28 +47,30 @@ public final class ControlFrameSender {
 
     /** Sends a ping, and returns the timestamp that the pong will echo. */
     long ping(final PeerLink link, final long nowNs) {
-        return sendPing(link, /* timed= */ true, nowNs);
+        final long sentNs = link.health.ping(nowNs);
+        // Sequence number 0 announces that this node has started, until the peer has replied.
+        putPing(link, (byte) 1, link.peer.knowsThisNode ? sequence : 0, sentNs);
+        if (sendPing(link, nowNs) == SendResult.BACK_PRESSURED) {
+            link.health.retryPingAt(nowNs + link.backOff());
+        }
+        return sentNs;
     }
 
     /** Sends an untimed ping, which only announces the sequence number. */
     void announceSequence(final PeerLink link, final long nowNs) {
-        sendPing(link, /* timed= */ false, nowNs);
+        putPing(link, (byte) 0, sequence, link.health.ping(nowNs));
+        sendPing(link, nowNs);
     }
 
-    private long sendPing(final PeerLink link, final boolean timed, final long nowNs) {
-        final long sentNs = link.health.ping(nowNs);
-        // Sequence number 0 announces that this node has started, until the peer has replied.
-        putPing(link, (byte) (timed ? 1 : 0), timed && !link.peer.knowsThisNode ? 0 : sequence, sentNs);
+    private SendResult sendPing(final PeerLink link, final long nowNs) {
         final SendResult result = send(link, Kind.PING, KnetFrame.PING_LENGTH);
         if (result == SendResult.BLOCKED) {
             link.health.onBlocked(nowNs);
         }
         if (result != SendResult.BACK_PRESSURED) {
             link.backoffNs = 0;
-        } else if (timed) {
-            link.health.retryPingAt(nowNs + link.backOff());
         }
-        return sentNs;
+        return result;
     }
 
     /** Sends the ping of a {@link BlackHoleDetector}. It is not retried. */

@@ -170,9 +170,14 @@ public final class LinkTable {
         }
     }
 
-    /** Sets whether {@link LinkPolicy#ACTIVE} overrides the configured policy. */
-    public void useAllLinks(final boolean all) {
-        allLinks = all;
+    /** Lets {@link LinkPolicy#ACTIVE} override the configured policy, until {@link #useLinkPolicy}. */
+    public void useAllLinks() {
+        allLinks = true;
+        selectLinks();
+    }
+
+    public void useLinkPolicy() {
+        allLinks = false;
         selectLinks();
     }
 
