@@ -13,7 +13,8 @@ import org.gatun.ipc.message.CpgMessages;
 
 /** Sends the messages of a {@link JoinedGroup}, on whichever connection that has. It is also the group's open claim. Thread-safe. */
 final class GroupSender implements Claim {
-    private static final Claim[] REFUSALS = {new Refusal(SendStatus.BACKPRESSURE), new Refusal(SendStatus.NO_ENGINE)};
+    private static final Claim BACKPRESSURE = new Refusal(SendStatus.BACKPRESSURE);
+    private static final Claim NO_ENGINE = new Refusal(SendStatus.NO_ENGINE);
 
     /** Serializes requests, since a connection accepts them from one thread at a time. An open claim holds it. */
     final ReentrantLock requests = new ReentrantLock();
@@ -91,7 +92,7 @@ final class GroupSender implements Claim {
             final Cpg connection = readyConnection();
             status = connection == null ? status : statusOf(connection.tryClaim(length, space), length);
             if (status != SendStatus.OK) {
-                return REFUSALS[status == SendStatus.BACKPRESSURE ? 0 : 1];
+                return status == SendStatus.BACKPRESSURE ? BACKPRESSURE : NO_ENGINE;
             }
             claimedLength = length;
             return this;

@@ -448,7 +448,7 @@ final class JoinedGroup extends Subscription<Cpg> implements DatagramGroup {
 
     /** Returns whether a message belongs to a state transfer. */
     boolean isControl(final MemorySegment message, final long offset, final int length) {
-        return transfer != null && StateTransfer.isControl(message, offset, length);
+        return transfer != null && TransferMessages.isControl(message, offset, length);
     }
 
     /** In a group with state, a member that joins between two fragments would miss a message. */

@@ -1,14 +1,20 @@
 package org.gatun.impl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.gatun.impl.TransferMessages.ANSWER;
+import static org.gatun.impl.TransferMessages.CALL;
+import static org.gatun.impl.TransferMessages.CHUNK;
+import static org.gatun.impl.TransferMessages.FAILURE;
+import static org.gatun.impl.TransferMessages.FETCH;
+import static org.gatun.impl.TransferMessages.MAX_CHUNK_BYTES;
+import static org.gatun.impl.TransferMessages.MIN_CHUNK_BYTES;
+import static org.gatun.impl.TransferMessages.send;
 
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,16 +22,14 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.GatunException;
 import org.gatun.Group;
 import org.gatun.Member;
 import org.gatun.SegmentListener;
-import org.gatun.StateMachine.SnapshotWriter;
 import org.gatun.StatefulListener;
 import org.gatun.View;
 import org.gatun.client.CpgReason;
@@ -37,20 +41,6 @@ import org.gatun.spi.Snapshot;
  * group's order, so each has the same position on all members. Confined to the loop thread.
  */
 final class StateTransfer implements SegmentListener {
-    /** Random bytes that begin each message of this protocol. The kind and an id follow. */
-    private static final MemorySegment MAGIC =
-            MemorySegment.ofArray(new long[] {0x8f3c_51d7_e2a9_064bL, 0x1db6_c470_9a5e_f328L});
-
-    private static final int HEADER_BYTES = 2 * Long.BYTES + 1 + Long.BYTES;
-    private static final byte CALL = 1;
-    private static final byte ANSWER = 2;
-    private static final byte FETCH = 3;
-    private static final byte CHUNK = 4;
-    private static final byte FAILURE = 5;
-    /** Only one chunk is under way, so an ordinary message waits for no more than that. Only heavy traffic makes it more. */
-    private static final int MIN_CHUNK_BYTES = 8192;
-
-    private static final int MAX_CHUNK_BYTES = 1_000_000;
     private static final int MAX_FETCH_BYTES = 32 * MAX_CHUNK_BYTES;
     private static final System.Logger LOGGER = System.getLogger("org.gatun.Group");
 
@@ -59,11 +49,11 @@ final class StateTransfer implements SegmentListener {
 
     private final JoinedGroup group;
     private final StatefulListener listener;
-    private final Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+    private final StateDonor donor;
     /** The most that waiting events may take of the heap. */
     private final long maxWaitingBytes = Runtime.getRuntime().maxMemory() / 8;
-    /** What this member donates, by receiver, and under its own key what it receives. */
-    private final Map<Long, Snapshot> snapshots = new ConcurrentHashMap<>();
+    /** What this member has received of its download. */
+    private final AtomicReference<Snapshot> received = new AtomicReference<>();
 
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private long waitingBytes;
@@ -110,13 +100,7 @@ final class StateTransfer implements SegmentListener {
     StateTransfer(final JoinedGroup group, final StatefulListener listener) {
         this.group = group;
         this.listener = listener;
-    }
-
-    static boolean isControl(final MemorySegment message, final long offset, final int length) {
-        return length >= HEADER_BYTES
-                && message.get(ValueLayout.JAVA_LONG_UNALIGNED, offset) == MAGIC.get(ValueLayout.JAVA_LONG, 0)
-                && message.get(ValueLayout.JAVA_LONG_UNALIGNED, offset + Long.BYTES)
-                        == MAGIC.get(ValueLayout.JAVA_LONG, Long.BYTES);
+        this.donor = new StateDonor(group, listener);
     }
 
     private static long keyOf(final Member member) {
@@ -135,8 +119,8 @@ final class StateTransfer implements SegmentListener {
     @Override
     public void onMessage(final Member from, final MemorySegment message, final long offset, final int length) {
         try {
-            if (isControl(message, offset, length)) {
-                onControl(keyOf(from), JoinedGroup.copy(message, offset, length).position((int) MAGIC.byteSize()));
+            if (TransferMessages.isControl(message, offset, length)) {
+                onControl(keyOf(from), message, offset, length);
                 return;
             }
             final long quorateRing = quorateRing();
@@ -294,26 +278,32 @@ final class StateTransfer implements SegmentListener {
     /** Calls for answers, and ends the download with an id, whichever member has it. Thread-safe. */
     private void callAndEnd(final long downloadId) {
         send(
+                group,
                 CALL,
                 ThreadLocalRandom.current().nextLong(),
                 ByteBuffer.allocate(Long.BYTES).putLong(0, downloadId));
     }
 
-    private void onControl(final long from, final ByteBuffer message) throws IOException {
-        final byte kind = message.get();
-        final long id = message.getLong();
+    private void onControl(final long from, final MemorySegment bytes, final long offset, final int length)
+            throws IOException {
+        final byte kind = TransferMessages.kind(bytes, offset);
+        final long id = TransferMessages.id(bytes, offset);
         final boolean isForDownload = download != null && download.id == id;
+        if (kind == CHUNK && !isForDownload) {
+            return;
+        }
+        final ByteBuffer message = TransferMessages.copyBody(bytes, offset, length);
         if (kind == CALL) {
             download = download != null && download.id == message.getLong() ? null : download;
             callId = id;
             answers.clear();
             ownAnswer = new StateAnswer(self(), isSynchronized, view.isQuorate(), openRing != 0, ring, position, line);
-            send(ANSWER, id, ownAnswer.encode());
+            send(group, ANSWER, id, ownAnswer.encode());
         } else if (kind == ANSWER && ownAnswer != null && callId == id) {
             onAnswer(StateAnswer.decode(from, message));
         } else if (kind == FETCH) {
             onFetch(from, id, message.getLong(), message.getLong(), message.getInt());
-        } else if (kind == CHUNK && isForDownload) {
+        } else if (kind == CHUNK) {
             onChunk(message.getLong(), message);
         } else if (kind == FAILURE && isForDownload) {
             failedDonors.put(from, UTF_8.decode(message).toString());
@@ -363,8 +353,8 @@ final class StateTransfer implements SegmentListener {
         }
     }
 
-    private void beginDownload(final long donor) {
-        download = new Download(donor);
+    private void beginDownload(final long from) {
+        download = new Download(from);
         fetch();
         watch(download);
     }
@@ -375,6 +365,7 @@ final class StateTransfer implements SegmentListener {
         final int length = Math.clamp(share * traffic, MIN_CHUNK_BYTES, MAX_FETCH_BYTES);
         download.requested += length;
         send(
+                group,
                 FETCH,
                 download.id,
                 ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES)
@@ -384,89 +375,36 @@ final class StateTransfer implements SegmentListener {
                         .flip());
     }
 
-    private void onFetch(final long from, final long id, final long donor, final long offset, final int length) {
+    private void onFetch(final long from, final long id, final long asked, final long offset, final int length) {
         if (offset == 0) {
             release(from);
         }
         if (offset == 0 && download != null && download.id == id) {
             // The donor takes its snapshot at this position.
             dropWaiting();
-            snapshots.put(from, new Snapshot(directory).withoutSyncs());
+            received.set(StateDonor.newSnapshot());
         }
-        if (donor != self()) {
+        if (asked != self()) {
             return;
         }
         if (offset == 0 && isSynchronized) {
-            beginDonation(from, id);
-        } else if (snapshots.containsKey(from)) {
-            continueDonation(from, id, offset, length);
+            final byte[] rank = ByteBuffer.allocate(4 * Long.BYTES)
+                    .putLong(openRing)
+                    .putLong(ring)
+                    .putLong(position)
+                    .putLong(line)
+                    .array();
+            donor.begin(from, id, rank);
+        } else if (donor.hasSnapshotFor(from)) {
+            donor.resume(from, id, offset, length);
         } else {
             // This member has given up its state.
             callAndEnd(id);
         }
     }
 
-    private void beginDonation(final long to, final long id) {
-        final byte[] rank = ByteBuffer.allocate(4 * Long.BYTES)
-                .putLong(openRing)
-                .putLong(ring)
-                .putLong(position)
-                .putLong(line)
-                .array();
-        final Optional<SnapshotWriter> detached = listener.captureSnapshot();
-        final Snapshot snapshot = new Snapshot(directory).withoutSyncs();
-        final Runnable donation = () -> {
-            try {
-                snapshot.fill(out -> {
-                    out.write(rank);
-                    detached.orElse(listener::snapshot).writeTo(out);
-                });
-                sendChunks(snapshot, id, 0, MIN_CHUNK_BYTES);
-            } catch (final IOException | RuntimeException e) {
-                sendFailure(id, e);
-            }
-        };
-        snapshots.put(to, snapshot);
-        if (detached.isPresent()) {
-            Thread.ofPlatform().name("gatun-snapshot").daemon().start(donation);
-        } else {
-            donation.run();
-        }
-    }
-
-    private void continueDonation(final long to, final long id, final long offset, final int length) {
-        try {
-            final Snapshot snapshot = snapshots.get(to);
-            sendChunks(snapshot, id, offset, length);
-            if (offset + length >= snapshot.length()) {
-                release(to);
-            }
-        } catch (final IOException e) {
-            sendFailure(id, e);
-        }
-    }
-
-    private void sendChunks(final Snapshot snapshot, final long id, final long offset, final int length)
-            throws IOException {
-        final long end = Math.min(offset + length, snapshot.length());
-        for (long at = offset; at < end; at += MAX_CHUNK_BYTES) {
-            final byte[] chunk = snapshot.read(at, (int) Math.min(end - at, MAX_CHUNK_BYTES));
-            send(
-                    CHUNK,
-                    id,
-                    ByteBuffer.allocate(Long.BYTES + chunk.length)
-                            .putLong(snapshot.length())
-                            .put(chunk)
-                            .flip());
-        }
-    }
-
-    private void sendFailure(final long id, final Exception failure) {
-        send(FAILURE, id, UTF_8.encode(String.format("%.500s", failure)));
-    }
-
     private void onChunk(final long length, final ByteBuffer bytes) throws IOException {
-        final Snapshot snapshot = snapshots.get(self());
+        final Snapshot snapshot = received.get();
         snapshot.append(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
         download.received = snapshot.length();
         if (snapshot.length() < length) {
@@ -481,7 +419,7 @@ final class StateTransfer implements SegmentListener {
         position = in.readLong();
         line = in.readLong();
         listener.restore(in);
-        release(self());
+        releaseReceived();
         download = null;
         synchronize();
     }
@@ -516,24 +454,16 @@ final class StateTransfer implements SegmentListener {
         });
     }
 
-    private void send(final byte kind, final long id, final ByteBuffer body) {
-        final ByteBuffer message = ByteBuffer.allocate(HEADER_BYTES + body.remaining())
-                .put(MAGIC.toArray(ValueLayout.JAVA_BYTE))
-                .put(kind)
-                .putLong(id)
-                .put(body);
-        try {
-            group.sendUnchecked(MemorySegment.ofArray(message.array()), 0, message.capacity());
-        } catch (final GatunException e) {
-            // After the loss of the engine, the next view starts anew.
-            if (e.error() != CsError.LIBRARY && !group.isEnded()) {
-                throw e;
-            }
+    /** Releases what this member donates to another, or what it receives itself. */
+    private void release(final long receiver) {
+        donor.release(receiver);
+        if (receiver == self()) {
+            releaseReceived();
         }
     }
 
-    private void release(final long receiver) {
-        final Snapshot snapshot = snapshots.remove(receiver);
+    private void releaseReceived() {
+        final Snapshot snapshot = received.getAndSet(null);
         if (snapshot != null) {
             snapshot.close();
         }
@@ -541,6 +471,7 @@ final class StateTransfer implements SegmentListener {
 
     /** Thread-safe. */
     void releaseSnapshots() {
-        snapshots.keySet().forEach(this::release);
+        donor.releaseAll();
+        releaseReceived();
     }
 }

@@ -88,8 +88,8 @@ public final class LeaderElection {
      */
     public void publish(final LockGrant grant, final String value) {
         if (value.length() > MAX_VALUE_LENGTH || !grant.key.startsWith(lock.prefix)) {
-            throw new IllegalArgumentException(
-                    "needs a grant of this election, and at most 1024 characters: length=" + value.length());
+            throw new IllegalArgumentException("needs a grant of this election, and at most " + MAX_VALUE_LENGTH
+                    + " characters: length=" + value.length());
         }
         final byte[] text = (grant.key + '\0' + value).getBytes(UTF_8);
         store.whileHeld(grant)
