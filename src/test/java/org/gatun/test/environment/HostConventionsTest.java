@@ -57,6 +57,14 @@ class HostConventionsTest {
     }
 
     @Test
+    void shouldIgnoreOptionsAfterTwoDashes() {
+        assertPrints("status 8\n", """
+            echo GATUN_JAVA_OPTIONS=-XX:+Nope >/etc/default/gatun
+            gatund -t -c $file -- -x 2>/dev/null || echo status $?
+            """);
+    }
+
+    @Test
     void shouldNameTheLineOfABadEnvironmentFile() {
         assertPrints("""
             /etc/default/gatun:2: the JVM does not start with these GATUN_JAVA_OPTIONS: a comment must stand on a line of its own
