@@ -13,7 +13,7 @@ public interface ConnectedClient {
         return false;
     }
 
-    /** Returns a test that is true only if the client's process has exited. It does not block, and outlives the client. */
+    /** Returns a test that is true only if the client's process has exited. It does not block, and outlives the connection. */
     default BooleanSupplier exitCheck() {
         return () -> false;
     }

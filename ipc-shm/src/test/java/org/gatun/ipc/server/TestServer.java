@@ -2,7 +2,6 @@ package org.gatun.ipc.server;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -196,9 +195,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
         final int head = ResponseHeader.LENGTH + 8;
         ResponseHeader.putRaw(message, 0, EVENT, head + bodyLength, 1);
         Marshal.putLong(message, ResponseHeader.LENGTH, number);
-        for (int i = 0; i < bodyLength; i++) {
-            message.set(ValueLayout.JAVA_BYTE, head + i, (byte) number);
-        }
+        message.asSlice(head, bodyLength).fill((byte) number);
         connection.event(message, 0, head, message, head, bodyLength);
     }
 
