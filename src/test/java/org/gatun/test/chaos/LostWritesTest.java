@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.chaos.WriteCampaign.Outcome;
+import org.gatun.test.engines.Compilers;
 import org.gatun.test.engines.EngineKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,8 +33,8 @@ final class LostWritesTest {
 
     private static void assertNoLoss(final long seed, final int trials, final List<Integer> sizes) {
         final StringBuffer report = new StringBuffer();
-        final WriteCampaign campaign =
-                new WriteCampaign(EngineKind.GATUN, 1000, List.of(), null, line -> report.append(line + "\n"));
+        final WriteCampaign campaign = new WriteCampaign(
+                EngineKind.GATUN, 1000, List.of(), null, Compilers::ofSeed, line -> report.append(line + "\n"));
         campaign.run(seed, trials, sizes, 1);
         assertTrue(campaign.hasPassed(), report::toString);
         assertEquals(trials, campaign.outcomes().size(), report::toString);

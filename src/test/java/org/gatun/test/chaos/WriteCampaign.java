@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.gatun.test.engines.Compilers;
 import org.gatun.test.engines.EngineKind;
@@ -24,6 +25,7 @@ final class WriteCampaign {
     private final int tokenMs;
     private final List<String> totemLines;
     private final NetDevice device;
+    private final LongFunction<Compilers> compilersOfSeed;
     private final Consumer<String> progress;
     private final List<Outcome> outcomes = new ArrayList<>();
     /** Held while a ring starts, because many JVMs that start together would starve the running rings. */
@@ -48,7 +50,9 @@ final class WriteCampaign {
             final int tokenMs,
             final List<String> totemLines,
             final NetDevice device,
+            final LongFunction<Compilers> compilersOfSeed,
             final Consumer<String> progress) {
+        this.compilersOfSeed = compilersOfSeed;
         this.device = device;
         this.engine = engine;
         this.tokenMs = tokenMs;
@@ -76,7 +80,7 @@ final class WriteCampaign {
         final Map<Integer, Queue<WriteTrial>> queues = new TreeMap<>();
         for (int i = 0; i < trials; i++) {
             final int nodes = sizes.get(i % sizes.size());
-            if (Compilers.ofSeed(firstSeed + i) == compilers) {
+            if (compilersOfSeed.apply(firstSeed + i) == compilers) {
                 queues.computeIfAbsent(nodes, _ -> new ConcurrentLinkedQueue<>())
                         .add(WriteTrial.of(firstSeed + i, nodes, tokenMs));
             }
@@ -144,12 +148,13 @@ final class WriteCampaign {
                             trial + " " + trial.faults(),
                             failure,
                             "logs: " + origin,
-                            "reproduce: bin/chaos writes --engine=%s --nodes=%d --token=%d --seed=%d --trials=1%s%s"
+                            "reproduce: bin/chaos writes --engine=%s --nodes=%d --token=%d --seed=%d --compilers=%s --trials=1%s%s"
                                     .formatted(
                                             engine == EngineKind.GATUN ? "gatun" : "c",
                                             trial.nodes(),
                                             tokenMs,
                                             trial.seed(),
+                                            compilersOfSeed.apply(trial.seed()),
                                             device == null ? "" : " --device=" + device,
                                             totemLines.isEmpty()
                                                     ? ""
@@ -208,8 +213,8 @@ final class WriteCampaign {
                 .sorted()
                 .forEach(nodes ->
                         text.append(row.formatted(nodes + " nodes", totals(trial -> trial.nodes() == nodes))));
-        text.append(
-                row.formatted("shipped flags", totals(trial -> Compilers.ofSeed(trial.seed()) == Compilers.SHIPPED)));
+        text.append(row.formatted(
+                "shipped flags", totals(trial -> compilersOfSeed.apply(trial.seed()) == Compilers.SHIPPED)));
         return text.append(row.formatted(engine, totals(_ -> true))).toString();
     }
 }

@@ -2,6 +2,7 @@ package org.gatun.test.chaos;
 
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.gatun.test.engines.Compilers;
 import org.gatun.test.engines.EngineKind;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Spec;
  * {@code bin/chaos writes}: runs a {@link WriteCampaign}.
  *
  * <p>Failed trials are kept in {@code src/test/target/work/writes-PID/}. With a quorum device, neither engine promises
- * to lose no write. {@link org.gatun.test.engines.Compilers} selects the seeds that run with the shipped JVM options.
+ * to lose no write. {@link Compilers} selects the seeds that run with the shipped JVM options.
  */
 @Command(
         name = "writes",
@@ -61,6 +62,12 @@ final class WritesCommand implements Callable<Integer> {
     @Option(names = "--jobs", paramLabel = "J", description = "run J rings of each size at a time: ${DEFAULT-VALUE}")
     private int jobs = 1;
 
+    @Option(
+            names = "--compilers",
+            paramLabel = "SHIPPED|C1_ONLY",
+            description = "the JVM options of Gatun; by default the seed chooses")
+    private Compilers compilers;
+
     /** Returns the exit status: 1 if a trial lost a write or could not be judged. */
     @Override
     public Integer call() {
@@ -79,7 +86,13 @@ final class WritesCommand implements Callable<Integer> {
                     "--trials and --jobs must be at least 1, --nodes at least " + fewest + ", and --token at least "
                             + TOKEN_MIN_MS);
         }
-        final WriteCampaign campaign = new WriteCampaign(kind, tokenMs, totemLines, device, System.out::println);
+        final WriteCampaign campaign = new WriteCampaign(
+                kind,
+                tokenMs,
+                totemLines,
+                device,
+                compilers == null ? Compilers::ofSeed : _ -> compilers,
+                System.out::println);
         try {
             campaign.run(seed, trials, nodes, jobs);
         } finally {
