@@ -1,8 +1,7 @@
-package org.gatun.engine.totem.srp.state;
+package org.gatun.engine.totem.srp.stats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.gatun.engine.totem.srp.stats.LatencyHistogram;
 import org.junit.jupiter.api.Test;
 
 class LatencyHistogramTest {
