@@ -19,8 +19,21 @@ import org.gatun.natives.abi.LinuxAbi;
  */
 final class InjectableErrorTable {
     /** Error numbers for which the bindings have no constant. */
-    private static final Map<String, Integer> OTHERS =
-            Map.of("EROFS", 30, "ENETDOWN", 100, "ENETUNREACH", 101, "EHOSTUNREACH", 113, "ENOLCK", 37, "EDQUOT", 122);
+    private static final Map<String, Integer> OTHERS = Map.of(
+            "EROFS",
+            30,
+            "ENETDOWN",
+            100,
+            "ENETUNREACH",
+            101,
+            "EHOSTUNREACH",
+            113,
+            "ENOLCK",
+            37,
+            "EDQUOT",
+            122,
+            "EADDRNOTAVAIL",
+            99);
 
     private final Map<String, List<String>> errors = new TreeMap<>();
     private final List<Pattern> vital = lines("vital.txt").map(Pattern::compile).toList();
