@@ -24,9 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Plays every kind of event on a new engine, and checks that its ring thread touches no file that could be on a disk. */
+/**
+ * Plays every kind of event on a new engine, and checks that its ring thread touches no file that could be on a disk. It
+ * runs alone, because bzip2 stalls engines that are short of CPU time; see docs/LIMITS.md.
+ */
 @Tag("interop")
-@Tag("busy")
+@Tag("latency")
 class RingThreadFilesTest {
     /** Matches the path of an argument or a descriptor, unless it is in the kernel's memory. */
     private static final Pattern DISK_PATH = Pattern.compile("(?<!AT_FDCWD)[<\"]/(?!dev/|proc/|sys/|memfd:)");

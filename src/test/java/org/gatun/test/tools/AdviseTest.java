@@ -26,9 +26,9 @@ class AdviseTest {
             Pattern.compile("Proposed:  token (\\d+) ms, consensus (\\d+) ms: .* after ([\\d.]+) s");
 
     private static String advise(final EngineUnderTest engine) {
-        return engine.run(CheckoutPaths.gatun().toString(), "advise", "--seconds=2", "--min-token=2000")
-                .orThrow()
-                .output();
+        final List<String> command =
+                List.of(CheckoutPaths.gatun().toString(), "advise", "--seconds=2", "--min-token=2000");
+        return CommandRunner.run(engine.onHost(command), "").orThrow().output();
     }
 
     @Test
