@@ -23,6 +23,7 @@ import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.packaging.DocStep;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the files, headings, commands and tests named in the documentation exist, and that its Java code is tested. */
@@ -35,6 +36,8 @@ class DocumentationTest {
     private static final Pattern TEST = Pattern.compile("(?:-D(?:it\\.)?test='?|`(?=\\w+Test`))(\\w+)");
 
     private static final Pattern ONE_LINE_SECTION = Pattern.compile("(`\\w+ \\{ \\w+: [^`]*}`)");
+    private static final Pattern COMMIT = Pattern.compile("\\b((?=\\d*[a-f])[\\da-f]{8,40})\\b");
+    private static final Pattern WORD = Pattern.compile("\\S+");
     private static final int MIN_PAGES = 8;
 
     private static List<Path> pages() throws IOException {
@@ -97,6 +100,23 @@ class DocumentationTest {
                 violations(
                         COMMAND,
                         (page, name) -> Files.exists(CheckoutPaths.root().resolve(name))));
+    }
+
+    @Test
+    void shouldNameCommitsOnlyInTheChangelog() throws IOException {
+        assertEquals(List.of(), violations(COMMIT, (page, _) -> page.endsWith("CHANGELOG.md")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({".md, 50000", "BENCHMARKS.md, 1700", "LIMITS.md, 1800"})
+    void shouldStayAShortManual(final String suffix, final int maxWords) throws IOException {
+        long words = 0;
+        for (final Path page : pages()) {
+            if (page.toString().endsWith(suffix)) {
+                words += WORD.matcher(Files.readString(page)).results().count();
+            }
+        }
+        assertTrue(words > 0 && words <= maxWords, suffix + " has " + words + " words");
     }
 
     /** {@code corosync.conf} allows nothing after an opening brace. */
