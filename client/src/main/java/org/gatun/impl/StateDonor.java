@@ -34,14 +34,14 @@ final class StateDonor {
         return new Snapshot(Path.of(System.getProperty("java.io.tmpdir"))).withoutSyncs();
     }
 
-    /** Takes a snapshot that begins with {@code rank}, and sends its first chunk. */
-    void begin(final long to, final long id, final byte[] rank) {
+    /** Takes a snapshot that begins with {@code history}, and sends its first chunk. */
+    void begin(final long to, final long id, final byte[] history) {
         final Optional<SnapshotWriter> detached = listener.captureSnapshot();
         final Snapshot snapshot = newSnapshot();
         final Runnable donation = () -> {
             try {
                 snapshot.fill(out -> {
-                    out.write(rank);
+                    out.write(history);
                     detached.orElse(listener::snapshot).writeTo(out);
                 });
                 sendChunks(snapshot, id, 0, MIN_CHUNK_BYTES);

@@ -50,10 +50,11 @@ final class StateTransfer implements SegmentListener {
     private final JoinedGroup group;
     private final StatefulListener listener;
     private final StateDonor donor;
+    private final StateHistory history = new StateHistory();
     /** The most that waiting events may take of the heap. */
     private final long maxWaitingBytes = Runtime.getRuntime().maxMemory() / 8;
     /** What this member has received of its download. */
-    private final AtomicReference<Snapshot> received = new AtomicReference<>();
+    private final AtomicReference<Snapshot> incoming = new AtomicReference<>();
 
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private long waitingBytes;
@@ -74,13 +75,6 @@ final class StateTransfer implements SegmentListener {
 
     private StateAnswer ownAnswer;
     private final List<StateAnswer> answers = new ArrayList<>();
-
-    // See StateAnswer.
-    private long ring;
-    private long position;
-    private long line;
-    /** The present ring while the state is in use, otherwise 0. */
-    private long openRing;
 
     /** The transfer to this member. */
     private static final class Download {
@@ -125,12 +119,12 @@ final class StateTransfer implements SegmentListener {
             }
             final long quorateRing = quorateRing();
             if (isSynchronized) {
-                count(quorateRing);
+                history.onMessage(quorateRing);
                 JoinedGroup.deliver(listener, from, message, offset, length);
             } else {
                 final ByteBuffer copy = JoinedGroup.copy(message, offset, length);
                 postpone(length, () -> {
-                    count(quorateRing);
+                    history.onMessage(quorateRing);
                     listener.onMessage(from, copy);
                 });
             }
@@ -170,7 +164,7 @@ final class StateTransfer implements SegmentListener {
                 },
                 () -> {
                     if (!next.left().isEmpty()) {
-                        next.members().forEach(member -> line = Long.rotateLeft(line, 7) * 31 + keyOf(member));
+                        next.members().forEach(member -> history.forkLine(keyOf(member)));
                     }
                     listener.onView(next);
                 });
@@ -186,7 +180,7 @@ final class StateTransfer implements SegmentListener {
             view = next;
             update.run();
             if (isSynchronized) {
-                recordRing(quorateRing());
+                history.onRing(quorateRing());
                 event.run();
                 return;
             }
@@ -211,21 +205,6 @@ final class StateTransfer implements SegmentListener {
         return view.isQuorate() ? group.ringSequence() : 0;
     }
 
-    private void count(final long quorateRing) {
-        if (quorateRing != 0) {
-            position++;
-            recordRing(quorateRing);
-            openRing = quorateRing;
-        }
-    }
-
-    private void recordRing(final long present) {
-        if (openRing != 0 && openRing != present) {
-            ring = Math.max(ring, openRing);
-            openRing = present;
-        }
-    }
-
     /** Ends the transfers with a member that has left. */
     private void forget(final long member) {
         release(member);
@@ -237,7 +216,7 @@ final class StateTransfer implements SegmentListener {
     private void desynchronize() {
         download = null;
         releaseSnapshots();
-        recordRing(0);
+        history.onRing(0);
         if (isSynchronized) {
             isSynchronized = false;
             listener.onUnsynchronized();
@@ -297,7 +276,7 @@ final class StateTransfer implements SegmentListener {
             download = download != null && download.id == message.getLong() ? null : download;
             callId = id;
             answers.clear();
-            ownAnswer = new StateAnswer(self(), isSynchronized, view.isQuorate(), openRing != 0, ring, position, line);
+            ownAnswer = history.answer(self(), isSynchronized, view.isQuorate());
             send(group, ANSWER, id, ownAnswer.encode());
         } else if (kind == ANSWER && ownAnswer != null && callId == id) {
             onAnswer(StateAnswer.decode(from, message));
@@ -346,7 +325,7 @@ final class StateTransfer implements SegmentListener {
         }
         final long winner = Collections.max(answers, StateAnswer.RANK).member();
         if (winner == self()) {
-            line = callId;
+            history.beginLine(callId);
             synchronize();
         } else {
             beginDownload(winner);
@@ -382,19 +361,13 @@ final class StateTransfer implements SegmentListener {
         if (offset == 0 && download != null && download.id == id) {
             // The donor takes its snapshot at this position.
             dropWaiting();
-            received.set(StateDonor.newSnapshot());
+            incoming.set(StateDonor.newSnapshot());
         }
         if (asked != self()) {
             return;
         }
         if (offset == 0 && isSynchronized) {
-            final byte[] rank = ByteBuffer.allocate(4 * Long.BYTES)
-                    .putLong(openRing)
-                    .putLong(ring)
-                    .putLong(position)
-                    .putLong(line)
-                    .array();
-            donor.begin(from, id, rank);
+            donor.begin(from, id, history.encode());
         } else if (donor.hasSnapshotFor(from)) {
             donor.resume(from, id, offset, length);
         } else {
@@ -404,7 +377,7 @@ final class StateTransfer implements SegmentListener {
     }
 
     private void onChunk(final long length, final ByteBuffer bytes) throws IOException {
-        final Snapshot snapshot = received.get();
+        final Snapshot snapshot = incoming.get();
         snapshot.append(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
         download.received = snapshot.length();
         if (snapshot.length() < length) {
@@ -414,12 +387,9 @@ final class StateTransfer implements SegmentListener {
             return;
         }
         final DataInputStream in = new DataInputStream(snapshot.open());
-        openRing = in.readLong();
-        ring = in.readLong();
-        position = in.readLong();
-        line = in.readLong();
+        history.restore(in);
         listener.restore(in);
-        releaseReceived();
+        releaseIncoming();
         download = null;
         synchronize();
     }
@@ -431,7 +401,7 @@ final class StateTransfer implements SegmentListener {
         while (!waiting.isEmpty() && !group.isEnded()) {
             waiting.remove().run();
         }
-        recordRing(quorateRing());
+        history.onRing(quorateRing());
         waitingBytes = 0;
         if (!group.isEnded()) {
             listener.onSynchronized(view);
@@ -458,12 +428,12 @@ final class StateTransfer implements SegmentListener {
     private void release(final long receiver) {
         donor.release(receiver);
         if (receiver == self()) {
-            releaseReceived();
+            releaseIncoming();
         }
     }
 
-    private void releaseReceived() {
-        final Snapshot snapshot = received.getAndSet(null);
+    private void releaseIncoming() {
+        final Snapshot snapshot = incoming.getAndSet(null);
         if (snapshot != null) {
             snapshot.close();
         }
@@ -472,6 +442,6 @@ final class StateTransfer implements SegmentListener {
     /** Thread-safe. */
     void releaseSnapshots() {
         donor.releaseAll();
-        releaseReceived();
+        releaseIncoming();
     }
 }

@@ -55,7 +55,7 @@ final class TransferMessages {
         try {
             group.sendUnchecked(MemorySegment.ofArray(message.array()), 0, message.capacity());
         } catch (final GatunException e) {
-            // After the loss of the engine, the next view starts anew.
+            // After the loss of the engine, the next view restarts the transfer.
             if (e.error() != CsError.LIBRARY && !group.isEnded()) {
                 throw e;
             }
