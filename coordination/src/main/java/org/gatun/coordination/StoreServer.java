@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class StoreServer implements AutoCloseable {
     /** The settings of a server. Immutable: each {@code with} method returns a changed copy. */
     public static final class Options {
-        /** Large values can take twice their size, and a snapshot keeps those that are replaced while it is written. */
-        private static final int HEAP_PER_QUOTA = 4;
         /** The default of {@code quorum.device.sync_timeout}. */
         private static final long DEVICE_TIMEOUT_MS = 30_000;
 
@@ -67,7 +65,7 @@ public final class StoreServer implements AutoCloseable {
         }
 
         private static long maxQuotaBytes() {
-            return Runtime.getRuntime().maxMemory() / HEAP_PER_QUOTA;
+            return Runtime.getRuntime().maxMemory() / ServerAgent.HEAP_PER_QUOTA;
         }
 
         /**

@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings({"FutureReturnValueIgnored", "UndefinedEquals"})
 public final class ServerAgent implements Mailbox.Listener {
     public static final long DEFAULT_QUOTA_BYTES = StoreMachine.DEFAULT_QUOTA_BYTES;
+    /** Large values can take twice their size, and a snapshot keeps those that are replaced while it is written. */
+    public static final int HEAP_PER_QUOTA = 4;
 
     /** How often the ring's timeouts are read, which a reload can change. */
     private static final long TIMEOUTS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.gatun.GatunException;
 import org.gatun.ReplicaOptions;
 import org.gatun.coordination.StoreServer;
+import org.gatun.coordination.server.ServerAgent;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Signals;
 import org.gatun.tools.cli.OptionTable;
@@ -21,7 +22,6 @@ abstract class ServerTool extends StoreTool {
     /** With this property, the launcher {@code bin/gatun} asks for the heap that the quota needs, in MiB. */
     private static final String PRINT_HEAP = "gatun.printHeap";
 
-    private static final int HEAP_PER_QUOTA = 4;
     private static final int MIB = 1 << 20;
     private static final Pattern SIZE =
             Pattern.compile("([1-9][0-9]{0,8})(?:([KMG])(?:iB)?)?", Pattern.CASE_INSENSITIVE);
@@ -81,7 +81,7 @@ abstract class ServerTool extends StoreTool {
     @Override
     final void perform() {
         if (Boolean.getBoolean(PRINT_HEAP)) {
-            output().line(Long.toString(Math.ceilDiv(HEAP_PER_QUOTA * quotaBytes.orElse(0L), MIB)));
+            output().line(Long.toString(Math.ceilDiv(ServerAgent.HEAP_PER_QUOTA * quotaBytes.orElse(0L), MIB)));
             return;
         }
         LineLog.install();
