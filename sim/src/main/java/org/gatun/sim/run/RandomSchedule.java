@@ -96,7 +96,7 @@ final class RandomSchedule {
         final boolean all = random.nextBoolean();
         end(fault -> all && fault.kind().isNetworkFault() && fault.level() > 0);
         degradation(Fault.paths(nodes, (_, _) -> all || random.nextInt(nodes) == 0), scenario.corrupts(), random)
-                .forEach(fault -> inject(fault));
+                .forEach(this::inject);
     }
 
     /** Returns {@link Fault#OPEN} faults that lose, duplicate, delay, reorder or corrupt frames on some of the paths. */

@@ -73,7 +73,7 @@ public final class JournalRecorder implements Agent {
 
     private final LinkChangeDetector links;
     private final RingStallTimer tokens;
-    private final ServiceOutageDetector stalls;
+    private final ServiceOutageDetector outages;
     private final Supplier<TotemParameters> parameters;
     private final LongSupplier clockNs;
     private final LongSupplier wallClockMs;
@@ -118,18 +118,18 @@ public final class JournalRecorder implements Agent {
      */
     public JournalRecorder(
             final KnetLinkStatusSource links,
-            final RingStallTimer stalls,
+            final RingStallTimer tokens,
             final Supplier<TotemParameters> parameters,
             final LongSupplier clockNs,
             final LongSupplier wallClockMs) {
-        tokens = stalls;
+        this.tokens = tokens;
         this.parameters = parameters;
         this.clockNs = clockNs;
         this.wallClockMs = wallClockMs;
         startNs = clockNs.getAsLong();
         startMs = wallClockMs.getAsLong();
         this.links = new LinkChangeDetector(links, startNs);
-        this.stalls = new ServiceOutageDetector(stalls, parameters, startNs);
+        outages = new ServiceOutageDetector(tokens, parameters, startNs);
         add(new Start(stamp()));
     }
 
@@ -251,13 +251,13 @@ public final class JournalRecorder implements Agent {
         final long nowNs = clockNs.getAsLong();
         if (change == null) {
             checkProgress(nowNs);
-            stalls.onGather(members.isEmpty() ? nowNs : tokens.progressNs(), nowNs);
+            outages.onGather(members.isEmpty() ? nowNs : tokens.progressNs(), nowNs);
             findDownLinks();
             change = MembershipChange.after(settledRing);
             expiredTokenMs = reason == GatherReason.TOKEN_LOST_IN_OPERATIONAL
                     ? parameters.get().tokenLossMs()
                     : 0;
-            if (stalls.isStalled()) {
+            if (outages.isStalled()) {
                 publish();
             }
         }
@@ -278,8 +278,8 @@ public final class JournalRecorder implements Agent {
     }
 
     public void onPause(final long ms) {
-        stalls.onPause(ms, clockNs.getAsLong());
-        if (stalls.isStalled()) {
+        outages.onPause(ms, clockNs.getAsLong());
+        if (outages.isStalled()) {
             publish();
         }
     }
@@ -315,12 +315,12 @@ public final class JournalRecorder implements Agent {
                 gone.add(nodeId);
             }
             final ExitReason reason = exitReasons.remove(nodeId);
-            if (reason != null && stalls.progressNs() - reason.atNs < REASON_NS) {
+            if (reason != null && outages.progressNs() - reason.atNs < REASON_NS) {
                 buffer.add(new PeerExit(stamp(), OptionalInt.of(nodeId), reason.text));
             }
         }
         if (!missing.isEmpty()) {
-            stalls.onNodeMissing();
+            outages.onNodeMissing();
         }
         ring = id;
         members = list(newMembers);
@@ -348,7 +348,7 @@ public final class JournalRecorder implements Agent {
             expiredTokenMs = 0;
             hasFailedToReceive = false;
             downLinks = List.of();
-            stalls.onSynchronised();
+            outages.onSynchronised();
             settle(formed);
         }
     }
@@ -377,15 +377,15 @@ public final class JournalRecorder implements Agent {
 
     /** Records a stall that has ended, and saves the beginning of one at once, since a watchdog may reset the host. */
     private void checkProgress(final long nowNs) {
-        final long pauseMs = stalls.takeUnreportedPauseMs(nowNs);
+        final long pauseMs = outages.takeUnreportedPauseMs(nowNs);
         if (members.isEmpty()) {
             return;
         }
         if (pauseMs > 0) {
             onPause(pauseMs);
         }
-        final boolean hasChanged = stalls.update(nowNs);
-        final ServiceOutageDetector.Ended ended = stalls.takeEnded(nowNs).orElse(null);
+        final boolean hasChanged = outages.update(nowNs);
+        final ServiceOutageDetector.Ended ended = outages.takeEnded(nowNs).orElse(null);
         if (ended != null) {
             final Stamp now = stamp();
             add(new Stall(
@@ -394,7 +394,7 @@ public final class JournalRecorder implements Agent {
             downLinks = List.of();
             return;
         }
-        final boolean isStalledWithinRing = stalls.isStalled() && change == null;
+        final boolean isStalledWithinRing = outages.isStalled() && change == null;
         if ((isStalledWithinRing && findDownLinks()) || hasChanged) {
             publish();
         }
@@ -408,23 +408,23 @@ public final class JournalRecorder implements Agent {
     }
 
     private Interruption ongoingStall() {
-        return stalls.isStalled()
+        return outages.isStalled()
                 ? new Interruption(
-                        stalls.stoppedMs(clockNs.getAsLong()),
+                        outages.stoppedMs(clockNs.getAsLong()),
                         expiredTokenMs,
-                        stalls.pauseMs(),
-                        stalls.lagging(),
+                        outages.pauseMs(),
+                        outages.lagging(),
                         downLinks)
                 : Interruption.NONE;
     }
 
     private Formed formed(final QuorumChange quorum) {
         final Interruption interruption = new Interruption(
-                stalls.stoppedMs(clockNs.getAsLong()),
+                outages.stoppedMs(clockNs.getAsLong()),
                 expiredTokenMs,
-                stalls.pauseMs(),
+                outages.pauseMs(),
                 hasFailedToReceive,
-                stalls.lagging(),
+                outages.lagging(),
                 missingLinksOfRing,
                 downLinks);
         return new Formed(stampIn(ring), change, interruption, quorum);

@@ -248,7 +248,7 @@ final class FrameReceiver {
             final MemorySegment bytes, final long offset, final int length, final int decodedLength) {
         return decodedLength < 0
                 ? isPlaintextPing(bytes, offset, length)
-                : rejections.isPlaintextOnly() && frame[0] != KnetFrame.VERSION;
+                : keys.sendsPlaintext() && frame[0] != KnetFrame.VERSION;
     }
 
     private static boolean isPlaintextPing(final MemorySegment bytes, final long offset, final int length) {
@@ -306,7 +306,7 @@ final class FrameReceiver {
         } else if (type == KnetFrame.PROBE_REPLY && length == KnetFrame.PROBE_LENGTH) {
             monitor.onProbeReply(link, frame);
         } else {
-            if (type == KnetFrame.PING && length > KnetFrame.PING_LENGTH && rejections.isPlaintextOnly()) {
+            if (type == KnetFrame.PING && length > KnetFrame.PING_LENGTH && keys.sendsPlaintext()) {
                 // With a hash but no cipher, a MAC follows the plaintext.
                 rejections.onCryptoMismatch(link, nowNs);
             }

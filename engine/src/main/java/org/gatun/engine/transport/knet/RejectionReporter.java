@@ -6,7 +6,6 @@ import org.gatun.engine.log.Loggers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.engine.transport.UdpEndpoint;
-import org.gatun.engine.transport.knet.crypto.FrameCrypto;
 import org.gatun.engine.transport.knet.crypto.KeyRing;
 import org.gatun.engine.transport.knet.link.KnetPeer;
 import org.gatun.engine.transport.knet.link.PeerLink;
@@ -48,10 +47,6 @@ final class RejectionReporter {
         }
     }
 
-    boolean isPlaintextOnly() {
-        return keys.inUse() == FrameCrypto.CLEAR;
-    }
-
     /** Logs that only one end uses crypto. That is normal for a reachable peer while a reload changes the settings. */
     void onCryptoMismatch(final PeerLink link, final long nowNs) {
         final KnetPeer peer = link.peer;
@@ -60,8 +55,8 @@ final class RejectionReporter {
             LOG.error(
                     "Crypto mismatch: encryption is {} here, but appears to be {} on node {}. Set crypto_cipher and"
                             + " crypto_hash on all nodes: engines differ in their defaults",
-                    isPlaintextOnly() ? "disabled" : "enabled",
-                    isPlaintextOnly() ? "enabled" : "disabled",
+                    keys.sendsPlaintext() ? "disabled" : "enabled",
+                    keys.sendsPlaintext() ? "enabled" : "disabled",
                     peer.nodeId);
         }
     }

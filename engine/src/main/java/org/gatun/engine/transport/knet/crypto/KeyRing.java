@@ -172,6 +172,10 @@ public final class KeyRing implements KeyRotation {
         return sending().crypto();
     }
 
+    public boolean sendsPlaintext() {
+        return sending() == CLEAR;
+    }
+
     private Slot sending() {
         return sealsWithNewest ? newest : previous;
     }
@@ -188,7 +192,7 @@ public final class KeyRing implements KeyRotation {
 
     /** Returns the settings to try first on a received frame. The plaintext cipher accepts anything, so it is last. */
     Slot firstOpener() {
-        return previous != null && sending() == CLEAR ? otherThan(CLEAR) : sending();
+        return previous != null && sendsPlaintext() ? otherThan(CLEAR) : sending();
     }
 
     /** Returns the other settings during a key rotation, and {@code null} at any other time. */
