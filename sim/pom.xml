@@ -7,9 +7,14 @@
   <name>gatun-sim</name>
   <description>The deterministic cluster simulator and the checker for extended virtual synchrony</description>
   <properties>
-    <!-- Simulations run long enough to gain from C2. The sequencer's assertion keeps each producer thread forever, and with
-         it the result of a seed. It checks nothing in a simulation, which has only one thread. -->
-    <tests.vm>-XX:+UseParallelGC -da:com.lmax.disruptor.SingleProducerSequencer</tests.vm>
+    <!-- Simulations run long enough to gain from C2, but with its defaults it takes half of their CPU time. So it compiles
+         later and inlines less. The sequencer's assertion keeps each producer thread forever, and with it the result of a
+         seed. It checks nothing in a simulation, which has only one thread. -->
+    <tests.vm>
+      -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=4000 -XX:Tier4CompileThreshold=80000
+      -XX:Tier4BackEdgeThreshold=300000 -XX:FreqInlineSize=70 -XX:InlineSmallCode=700 -XX:LoopUnrollLimit=0
+      -XX:+UseParallelGC -da:com.lmax.disruptor.SingleProducerSequencer
+    </tests.vm>
   </properties>
   <dependencies>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-engine</artifactId><version>${project.version}</version></dependency>

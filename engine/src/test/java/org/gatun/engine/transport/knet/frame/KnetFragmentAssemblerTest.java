@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.gatun.engine.NativeBytes;
+import org.gatun.natives.memory.SegmentView;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ class KnetFragmentAssemblerTest {
     void shouldReassembleFragmentsInAnyOrder(final int count, final int size, final int last) {
         final byte[] message = new byte[(count - 1) * size + last];
         random.nextBytes(message);
+        final SegmentView source = NativeBytes.copyOf(message);
         final List<Integer> order = new ArrayList<>();
         for (int fragment = 1; fragment <= count; fragment++) {
             order.add(fragment);
@@ -37,7 +39,7 @@ class KnetFragmentAssemblerTest {
             int length = 0;
             for (final int fragment : order) {
                 assertEquals(0, length);
-                length = add(number, count, fragment, message, (fragment - 1) * size, fragment == count ? last : size);
+                length = add(number, count, fragment, source, (fragment - 1) * size, fragment == count ? last : size);
             }
             assertEquals(message.length, length);
             assertArrayEquals(
@@ -49,13 +51,13 @@ class KnetFragmentAssemblerTest {
     @ParameterizedTest
     @CsvSource({"2, 0, 10", "2, 3, 10", "255, 255, 10", "255, 1, 10", "254, 1, 60000", "254, 2, 259"})
     void shouldRejectInvalidFragments(final int count, final int fragment, final int length) {
-        assertEquals(0, add(1, count, fragment, new byte[length], 0, length));
-        assertEquals(0, add(1, count, fragment == 1 ? 2 : 1, new byte[length], 0, length));
+        assertEquals(0, add(1, count, fragment, NativeBytes.allocate(length), 0, length));
+        assertEquals(0, add(1, count, fragment == 1 ? 2 : 1, NativeBytes.allocate(length), 0, length));
     }
 
     @Test
     void shouldRejectDuplicateAndInconsistentFragments() {
-        final byte[] bytes = new byte[100];
+        final SegmentView bytes = NativeBytes.allocate(100);
         assertEquals(0, add(1, 3, 1, bytes, 0, 10));
         assertEquals(0, add(1, 3, 1, bytes, 0, 10));
         assertEquals(0, add(1, 3, 2, bytes, 0, 11));
@@ -67,7 +69,7 @@ class KnetFragmentAssemblerTest {
 
     @Test
     void shouldEvictOldestMessageWhenFull() {
-        final byte[] bytes = new byte[10];
+        final SegmentView bytes = NativeBytes.allocate(10);
         for (int number = 1; number <= KnetFragmentAssembler.MAX_INCOMPLETE_MESSAGES + 1; number++) {
             assertEquals(0, add(number, 2, 1, bytes, 0, 10));
         }
@@ -80,7 +82,7 @@ class KnetFragmentAssemblerTest {
     @ParameterizedTest
     @CsvSource({"1, 40", "2, 40", "1, 1000", "2, 1001"})
     void shouldCompleteMessagesHoweverManyOvertakeTheirFragments(final int earlyFragment, final int distance) {
-        final byte[] bytes = new byte[10];
+        final SegmentView bytes = NativeBytes.allocate(10);
         for (int number = 1; number < 100; number++) {
             add(number, 2, 1, bytes, 0, 10);
         }
@@ -100,7 +102,7 @@ class KnetFragmentAssemblerTest {
     /** Allocating a buffer for every slot would take 2 MiB per peer. */
     @Test
     void shouldReuseOneBufferForConsecutiveMessages() {
-        final byte[] bytes = new byte[10];
+        final SegmentView bytes = NativeBytes.allocate(10);
         final Set<Long> buffers = new HashSet<>();
         for (int number = 1; number <= 2 * KnetFragmentAssembler.MAX_INCOMPLETE_MESSAGES; number++) {
             assertEquals(0, add(number, 2, 1, bytes, 0, 10));
@@ -112,7 +114,7 @@ class KnetFragmentAssemblerTest {
 
     @Test
     void shouldNotAccumulateBuffersWhenFragmentsAreLostNowAndThen() {
-        final byte[] bytes = new byte[10];
+        final SegmentView bytes = NativeBytes.allocate(10);
         final Set<Long> buffers = new HashSet<>();
         for (int number = 1; number <= 5000; number++) {
             assertEquals(0, add(number, 2, 1, bytes, 0, 10));
@@ -128,12 +130,12 @@ class KnetFragmentAssemblerTest {
             final long number,
             final int count,
             final int fragment,
-            final byte[] message,
+            final SegmentView message,
             final int offset,
             final int length) {
         final byte[] frame = new byte[KnetFrame.PAYLOAD];
         frame[KnetFrame.FRAGMENTS] = (byte) count;
         frame[KnetFrame.FRAGMENT] = (byte) fragment;
-        return reassembly.add(number, frame, NativeBytes.copyOf(message), offset, length, KEEP_NS, nowNs);
+        return reassembly.add(number, frame, message, offset, length, KEEP_NS, nowNs);
     }
 }
