@@ -1,6 +1,7 @@
 package org.gatun.test.packaging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -155,13 +156,29 @@ class PackageOrderTest {
             }
             // Three states of corosync, and four of Gatun including "switched".
             assertEquals(3 * 4 * Operation.values().length, covered.size());
+            assertRemovalKeepsTheEncryption(root);
         }
+    }
+
+    /** Gatun encrypts with a file that says nothing about it, and this C corosync would not. */
+    private static void assertRemovalKeepsTheEncryption(final OverlayRootFilesystem root) {
+        for (final Operation operation :
+                List.of(Operation.INSTALL_COROSYNC, Operation.INSTALL_GATUN, Operation.SWITCH)) {
+            root.run("bash", "-ec", operation.command).orThrow();
+        }
+        root.run("sed", "-i", "/secauth/d", "/etc/corosync/corosync.conf").orThrow();
+        final CommandRunner.Result removal = root.run("bash", "-ec", Operation.REMOVE_GATUN.command);
+        assertFalse(removal.isSuccess(), removal::output);
+        assertTrue(removal.output().contains("put \"secauth: on\" in the totem section"), removal::output);
+        assertEquals(
+                new State(Status.INSTALLED, Status.INSTALLED, /* isSwitched= */ true).description(),
+                root.run("bash", "-c", DESCRIBE).output().strip());
     }
 
     private static void assertStep(final OverlayRootFilesystem root, final State state, final List<Operation> history) {
         final Operation operation = history.getLast();
         // New files for each step reveal a stale backup.
-        final String content = "step" + history.size() + "\n";
+        final String content = "# step " + history.size() + "\ntotem {\n    secauth: on\n}\n";
         final CommandRunner.Result result = root.run(
                 "bash",
                 "-ec",
