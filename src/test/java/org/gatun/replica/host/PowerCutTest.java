@@ -20,10 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Commits to a replica's database on ext4, on a loop device, until that is cut off or full. Every completed commit must be there afterwards. */
 @Tag("full")
 @Tag("busy")
+@Isolated("the mount namespace of another test would keep the file system alive, and shut down, after umount")
 @Timeout(1800)
 class PowerCutTest {
     /** FS_IOC_SHUTDOWN, without a flush of the journal. */
