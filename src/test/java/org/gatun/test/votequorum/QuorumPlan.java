@@ -62,7 +62,8 @@ record QuorumPlan(int size, List<Integer> votes, List<String> fixed, List<String
         add(lines, random, 30, "expected_votes: " + random.nextInt(2 * NODES_MAX));
         add(lines, random, 10, "votes: 2");
         final String deviceVotes = random.nextBoolean() ? "votes: " + random.nextInt(4) + '\n' : "";
-        add(lines, random, 30, "device {\nmodel: net\ntimeout: 3600000\nsync_timeout: 1000\n" + deviceVotes + '}');
+        final String device = "model: net\nnet {\nhost: 127.0.0.1\n}\ntimeout: 3600000\nsync_timeout: 1000\n";
+        add(lines, random, 30, "device {\n" + device + deviceVotes + '}');
         return lines;
     }
 
