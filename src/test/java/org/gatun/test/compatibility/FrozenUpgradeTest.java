@@ -38,6 +38,7 @@ import org.gatun.test.hosts.TimeoutFactor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("busy")
 @Tag("full")
 @Timeout(value = 40, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Isolated("its writers and its starting engines take two CPUs")
 class FrozenUpgradeTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
     private static final ClusterSettings SETTINGS = ClusterSettings.DEFAULT

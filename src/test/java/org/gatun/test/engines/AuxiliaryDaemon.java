@@ -47,8 +47,13 @@ public final class AuxiliaryDaemon implements AutoCloseable {
 
     /** Runs a command in the daemon's mount namespace. */
     public CommandRunner.Result run(final String... command) {
+        return run(EngineUnderTest.TOOL_TIMEOUT, command);
+    }
+
+    /** Like {@link #run(String...)}, with another time after which the command is stopped. */
+    public CommandRunner.Result run(final Duration timeout, final String... command) {
         final List<String> all = new ArrayList<>(List.of("nsenter", "-m", "-t", Long.toString(process.pid())));
-        all.addAll(EngineUnderTest.asTool(command));
+        all.addAll(EngineUnderTest.asTool(timeout, command));
         return CommandRunner.run(engine.onHost(all), "");
     }
 

@@ -24,7 +24,7 @@ import org.gatun.test.hosts.TimeoutFactor;
  */
 public abstract class EngineUnderTest {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-    private static final Duration TOOL_TIMEOUT = TimeoutFactor.scale(Duration.ofSeconds(10));
+    static final Duration TOOL_TIMEOUT = TimeoutFactor.scale(Duration.ofSeconds(10));
     private static final String JVM_OPTIONS = "GATUN_JAVA_OPTIONS";
 
     private final EngineKind kind;
@@ -303,16 +303,15 @@ public abstract class EngineUnderTest {
 
     /** Runs a tool against this engine. After {@link #TOOL_TIMEOUT} it is stopped, with exit status 124. */
     public final CommandRunner.Result run(final String... command) {
-        return CommandRunner.run(onHost(asTool(command)), "");
+        return CommandRunner.run(onHost(asTool(TOOL_TIMEOUT, command)), "");
     }
 
     /**
      * Wraps a tool so that it is stopped after a timeout. It runs in a separate session, as it would from an
      * administrator's shell. In the session of the tests, it would share one engine's CPU time with all load clients.
      */
-    static List<String> asTool(final String... command) {
-        final List<String> all =
-                new ArrayList<>(List.of("setsid", "timeout", "-k", "1", TOOL_TIMEOUT.toSeconds() + "s"));
+    static List<String> asTool(final Duration timeout, final String... command) {
+        final List<String> all = new ArrayList<>(List.of("setsid", "timeout", "-k", "1", timeout.toSeconds() + "s"));
         all.addAll(List.of(command));
         return all;
     }

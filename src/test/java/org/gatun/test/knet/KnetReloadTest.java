@@ -108,7 +108,8 @@ class KnetReloadTest {
         }
     }
 
-    /** The node with libknet takes 200 ms to open its file, which is hundreds of rotations. */
+    /** The node with libknet takes 200 ms to open its file, which is hundreds of rotations. On a busy host, strace makes that seconds. */
+    @Tag("latency")
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"CGL", "CL"})
     void shouldKeepTheRingWhenLibknetLoadsTheKeyLate(final String letters) throws IOException, InterruptedException {

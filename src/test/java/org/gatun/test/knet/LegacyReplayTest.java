@@ -31,7 +31,9 @@ class LegacyReplayTest {
             .withTokenMs(3000)
             .with(List.of("crypto_cipher: aes256", "crypto_hash: sha256", "key: " + "k3y-".repeat(40)));
 
+    /** The tools and the replay must finish before libknet takes the links of the paused node down. */
     @Test
+    @Tag("latency")
     void shouldKeepAllMembersWhenJoinsAndALeaveAreReplayedInGather() {
         try (Cluster cluster = new Cluster(new EngineMix("GGC"), SETTINGS, 1).start()) {
             final DatagramCapture capture = cluster.network().startCapture();

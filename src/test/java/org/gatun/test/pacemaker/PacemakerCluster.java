@@ -150,8 +150,9 @@ public final class PacemakerCluster implements AutoCloseable {
         return daemons.get(node).run(command);
     }
 
+    /** Runs a command that must succeed. It is not repeated, so it has the time of a whole wait. */
     String run(final int node, final String... command) {
-        return tryRun(node, command).orThrow().output();
+        return daemons.get(node).run(Await.TIMEOUT, command).orThrow().output();
     }
 
     /** Waits until each of the given nodes sees exactly these nodes online, and the cluster has no pending actions. */
