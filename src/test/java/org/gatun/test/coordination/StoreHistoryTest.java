@@ -7,11 +7,13 @@ import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs all faults of a {@link HostStoreCampaign} and of an {@link EmbeddedStoreCampaign} on three nodes. */
 @Tag("full")
 @Tag("busy")
 @Timeout(value = 25, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Isolated("its nine JVMs and three engines take two CPUs")
 class StoreHistoryTest {
     private static final int ROUNDS = Integer.getInteger("gatun.store.rounds", 2);
 
