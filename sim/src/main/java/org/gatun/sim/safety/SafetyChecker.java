@@ -163,6 +163,7 @@ public final class SafetyChecker {
         if (!cluster.allGatun() && !isCleanSplit()) {
             return;
         }
+        final int skewMs = allowedSkewMs();
         for (final Quorum survivor : history.quorums) {
             for (final int node : nodes) {
                 if (!survivor.quorate() || survivor.members().contains(node)) {
@@ -174,14 +175,14 @@ public final class SafetyChecker {
                                 && fault.culprits().contains(node))
                         .mapToLong(Fault::endMs)
                         .reduce(survivor.timeMs(), Math::max);
-                final Quorum stale = history.quorumAt(node, fromMs + allowedSkewMs());
+                final Quorum stale = history.quorumAt(node, fromMs + skewMs);
                 if (stale.quorate()
                         && stale.ringSeq() < survivor.ringSeq()
                         && !Collections.disjoint(stale.members(), survivor.members())) {
                     violate(
                             Invariant.FENCING_ORDER,
-                            "node " + node + " is still quorate " + allowedSkewMs() + " ms after node "
-                                    + survivor.node() + " became quorate without it" + at(survivor.timeMs()));
+                            "node " + node + " is still quorate " + skewMs + " ms after node " + survivor.node()
+                                    + " became quorate without it" + at(survivor.timeMs()));
                 }
             }
         }
