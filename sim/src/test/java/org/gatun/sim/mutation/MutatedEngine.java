@@ -38,23 +38,23 @@ final class MutatedEngine extends ClassLoader {
         return (LongFunction<String>) loadClass(kind.getName()).getConstructor().newInstance();
     }
 
-    /**
-     * Runs a test with this engine, and returns the first line of its first failure, or {@code null}.
-     *
-     * @param test {@code class#method}
-     */
-    String failureOf(final String test) throws ClassNotFoundException {
+    /** Returns the method of a test that is named as {@code class#method}. */
+    Method findTest(final String test) throws ClassNotFoundException {
         final String[] names = test.split("#");
-        final Class<?> type = loadClass(names[0]);
-        final Method method = Arrays.stream(type.getDeclaredMethods())
+        return Arrays.stream(loadClass(names[0]).getDeclaredMethods())
                 .filter(candidate -> candidate.getName().equals(names[1]))
                 .findAny()
                 .orElseThrow(() -> new AssertionError("no such test: " + test));
+    }
+
+    /** Runs a test with this engine, and returns the first line of its first failure, or {@code null}. */
+    String failureOf(final String test) throws ClassNotFoundException {
+        final Method method = findTest(test);
         final SummaryGeneratingListener listener = new SummaryGeneratingListener();
         LauncherFactory.create()
                 .execute(
                         LauncherDiscoveryRequestBuilder.request()
-                                .selectors(DiscoverySelectors.selectMethod(type, method))
+                                .selectors(DiscoverySelectors.selectMethod(method.getDeclaringClass(), method))
                                 .build(),
                         listener);
         return listener.getSummary().getFailures().stream()
