@@ -20,6 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("busy")
 @Tag("models")
 final class SpinModelTest {
+    /** The largest search has 7 million states, and takes about four minutes. */
+    private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(15);
+
     @TempDir
     private Path directory;
 
@@ -178,6 +181,6 @@ final class SpinModelTest {
                 "cd \"$1\" && cp \"$2\" model.pml && spin $3 -a model.pml && gcc -w $4 -DSAFETY -o pan pan.c && exec ./pan -w20";
         final List<String> command =
                 List.of("sh", "-c", script, "sh", directory.toString(), source.toString(), switches, optimisation);
-        return CommandRunner.run(command, "", Duration.ofMinutes(4)).orThrow().output();
+        return CommandRunner.run(command, "", SEARCH_TIMEOUT).orThrow().output();
     }
 }
