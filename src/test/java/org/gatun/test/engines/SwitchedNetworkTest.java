@@ -230,6 +230,8 @@ final class SwitchedNetworkTest {
 
     @Test
     void shouldDropFramesWhenQueueIsFull() throws IOException {
+        // A new interface sends IPv6 multicast listener reports, and one of them would take the place of a datagram.
+        network.setFaults(faults -> faults.withCut(true).withOnly(LinkFaults.IPV6));
         network.setPort(2, SwitchPort.ethernet(0.08, 4096));
         send(1, network.host(2).ipv4(), 50, PAYLOAD_BYTES);
         final int count = receive(2).size();
